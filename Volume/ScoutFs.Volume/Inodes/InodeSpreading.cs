@@ -39,7 +39,7 @@ public sealed class InodeSpreading(ItemCache items, LockClient locks, TimeProvid
     // Programs that copy or unpack fill each inode before they create the next. Job launchers leave them empty.
     private bool IsForAnotherNode(ulong ino)
     {
-        if (!locks.IsReadable(LockRange.InodeGroup(ino)))
+        if (locks.WriteGrantOf(LockRange.InodeGroup(ino)) == 0)
             return true;
         if (items.Find(Keys.Inode(ino), out var value) != ItemLookup.Found
             || !InodeAccess.TryParse(value, out var item) || item.Nlink == 0U)

@@ -49,6 +49,7 @@ public struct LookupAtOperation(ulong directory, ulong pos, Memory<byte> name, O
         // No transaction leaves an entry without its inode.
         Error = error == FsError.NotFound ? FsError.Corrupt : error;
         Item = inode.Item;
+        parent.Lock.Contention?.OnFound(Ino);
         if (Error == FsError.None)
             openInodes?.Open(Ino);
         return true;

@@ -69,6 +69,7 @@ public struct LookupOperation(ulong directory, ReadOnlyMemory<byte> name, OpenIn
         Item = inode.Item;
         if (Error != FsError.None)
             return true;
+        parent.Lock.Contention?.OnFound(Ino);
         if (openInodes is null)
             Recent?.Add(parent, name.Span, inode);
         else

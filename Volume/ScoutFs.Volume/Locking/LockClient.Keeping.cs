@@ -22,10 +22,6 @@ public sealed partial class LockClient
     /// would starve them. Called with the mount lock held.</summary>
     public Func<bool> MayHaveLinux { get; set; } = static () => false;
 
-    /// <summary>Whether a lock is held in a mode that allows reading. Does not count as a use.</summary>
-    public bool IsReadable(in LockRange range) =>
-        _locks.TryGetValue(range.Start, out var held) && IsReadable(held.Mode);
-
     /// <summary>The write sequence of a lock that is held for writing, or 0. Does not count as a use.</summary>
     public ulong WriteGrantOf(in LockRange range) =>
         _locks.GetValueOrDefault(range.Start) is { Mode: LockMode.Write } held

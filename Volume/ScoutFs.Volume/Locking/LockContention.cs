@@ -21,6 +21,12 @@ internal sealed class LockContention(ItemKey key, TimeProvider time)
     // So many changes under one grant suggest that more will follow.
     private const int MinStreak = 4;
 
+    // So many different names under one grant show that a program reads through a directory.
+    private const int MinScanLookups = 16;
+
+    // A writer's wait for such a reader. With the lock of its file, it stays below half a second.
+    private static readonly TimeSpan MaxScanWait = TimeSpan.FromMilliseconds(330);
+
     // A writer's hold time and release together, so that each of three nodes waits less than half a second.
     private static readonly TimeSpan MaxWriterTurn = TimeSpan.FromMilliseconds(145);
 
@@ -36,6 +42,9 @@ internal sealed class LockContention(ItemKey key, TimeProvider time)
     // Time for a Linux leader to send its grant, and for the Linux mount to wake the task that waits for it.
     private static readonly TimeSpan MinBackoff = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan RecentWindow = TimeSpan.FromSeconds(1);
+
+    // Direct-mapped. A program that polls a few names finds the same inodes again.
+    private readonly ulong[] _recentInos = new ulong[31];
 
     // Null while the mount has all that it was last granted.
     private long? _lostAt;
@@ -55,6 +64,9 @@ internal sealed class LockContention(ItemKey key, TimeProvider time)
     private bool _isShort = true;
     private bool _wasRecent;
     private bool _isReadersTurn;
+    private bool _isScan;
+    private long _foundCount;
+    private long _scannedAt;
     private int _missCount;
     private long _changeCount;
     private int _lookupCount;
@@ -125,6 +137,11 @@ internal sealed class LockContention(ItemKey key, TimeProvider time)
         {
             SetReaderTimes(absence, isPromoted);
         }
+        else if (hasQueued && !IsMissed && _hasYieldedToReaders)
+        {
+            // An occasional save takes several calls, and must not queue behind the readers again between them.
+            (_holdTime, _anyUseTime, _minPause) = (2 * MaxShortHold, default, MinBackoff);
+        }
         else
         {
             SetWriterTimes(absence);
@@ -132,6 +149,7 @@ internal sealed class LockContention(ItemKey key, TimeProvider time)
 
         _expectsMore = mode == LockMode.Write && _missCount > 1;
         (_previousLookupCount, _lookupCount, _changeCount) = (_lookupCount, 0, 0);
+        (_isScan, _foundCount) = (false, 0);
         (_grantedAt, _lostAt, IsMissed) = (time.GetTimestamp(), null, false);
     }
 
@@ -140,8 +158,15 @@ internal sealed class LockContention(ItemKey key, TimeProvider time)
     public bool BeginHold(bool hasUsers)
     {
         _hasProgress = true;
-        return _lostAt is null && time.GetElapsedTime(_grantedAt) < _holdTime
-            && (_missCount > 0 || hasUsers || _expectsMore);
+        var held = time.GetElapsedTime(_grantedAt);
+
+        // A writer that is back at once is in the middle of its work, and has waited for the scan before.
+        _isScan = _isReadersTurn && !_isShort && held >= 2 * MaxShortHold
+            && _foundCount >= MinScanLookups && time.GetElapsedTime(_scannedAt) < MaxWriterTurn;
+        if (_isScan)
+            (_holdTime, _minPause) = (held + MaxScanWait, MaxShortHold);
+        return _lostAt is null && held < _holdTime
+            && (_missCount > 0 || _minPause > TimeSpan.Zero || hasUsers || _expectsMore);
     }
 
     /// <summary>Decides whether to keep the lock for another <see cref="PollDelay"/>.</summary>
@@ -185,6 +210,19 @@ internal sealed class LockContention(ItemKey key, TimeProvider time)
     /// <summary>Records that a name is read from the forest.</summary>
     /// <returns>How many such lookups to expect under one grant.</returns>
     public int OnLookup() => Math.Max(_lookupCount++, _previousLookupCount);
+
+    /// <summary>Records that a name under the lock has led to an inode.</summary>
+    public void OnFound(ulong ino)
+    {
+        ref ulong recent = ref _recentInos[ino % (ulong)_recentInos.Length];
+        if (recent == ino)
+            return;
+        recent = ino;
+        if (_isScan)
+            _hasProgress = true;
+        if (++_foundCount % MinScanLookups == 0)
+            _scannedAt = time.GetTimestamp();
+    }
 
     /// <summary>Records the start of a read of file data that was not read before. Thread-safe.</summary>
     public void BeginTransfer() => _ = Interlocked.Increment(ref _transferCount);

@@ -20,7 +20,7 @@ internal sealed class LinuxWriterTests
     {
         var cluster = new SimCluster(1, slots: 1)
         {
-            Options = new ClusterNodeOptions { Mount = new MountOptions { FileCacheBytes = 1 << 20 } },
+            Options = new ClusterNodeOptions { Mount = new() { FileCacheBytes = 1 << 20, InoSpreadCount = 0 } },
         };
         cluster.Run(async () =>
         {

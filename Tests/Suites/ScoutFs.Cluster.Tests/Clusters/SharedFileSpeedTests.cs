@@ -72,6 +72,28 @@ internal sealed class SharedFileSpeedTests
     });
 
     [Test]
+    public void Reader_OfAFolderInWhichAnotherNodeSaves_KeepsItsSpeed() => Run(async (cluster, nodes) =>
+    {
+        for (int i = 0; i < 4200; i++)
+            _ = await nodes[0].CreateAsync($"{i}");
+        Assert.That(await nodes[1].LookUpAsync("0"), Is.Not.Zero);
+        var saves = RepeatAsync(cluster, SaveAsync, pauseMs: 100);
+        var reads = await RepeatAsync(cluster, async i => await nodes[1].LookUpAsync($"{100 + i}"), pauseMs: 1);
+        Assert.That(reads, Has.Count.GreaterThan(0.8 * Duration.TotalMilliseconds));
+        Assert.That((await saves).Max(), Is.LessThan(500));
+
+        async Task SaveAsync(int _)
+        {
+            const ulong root = FormatConstants.RootIno;
+            Assert.That(await nodes[0].WriteAsync(await nodes[0].CreateAsync("draft"), 1), Is.EqualTo(FsError.None));
+            await DelayAsync(cluster, 2);
+            var error = await nodes[0].Node.Fs.RenameAsync(
+                root, ModelText.ToBytes("draft"), root, ModelText.ToBytes("document"), false, None);
+            Assert.That(error, Is.EqualTo(FsError.None));
+        }
+    });
+
+    [Test]
     public void Creates_OfTheSameNamesOnTwoNodes_SucceedOnce() => Run(async (cluster, nodes) =>
     {
         List<int> created = [];
