@@ -5,11 +5,14 @@ using System.Threading.Tasks;
 using ScoutFs.Volume.Allocation;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
+using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Cluster.Leader;
 
 /// <summary>Takes a mount's short free extents back, so that they merge with their neighbors, and gives it others for
 /// its small files. Owned by the holder of the leader's transaction.</summary>
+/// <remarks>When free space is scarce, an exchange also sets the mount's ration, so that idle mounts do not hold the
+/// few good extents (docs/internals/storage.md).</remarks>
 /// <param name="time">Clock.</param>
 internal sealed class GapExchange(TimeProvider time)
 {
@@ -22,19 +25,48 @@ internal sealed class GapExchange(TimeProvider time)
 
     // An exchange can take milliseconds, which a series of fsyncs must not pay each time.
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ScarceInterval = TimeSpan.FromSeconds(1);
 
-    private readonly Dictionary<ulong, long> _lastTimes = [];
+    private readonly Dictionary<ulong, Usage> _mounts = [];
 
-    /// <summary>Whether a mount's next transaction should begin with an exchange. If so, it counts as done.</summary>
-    public bool TryBegin(ulong rid)
+    /// <summary>Decides whether a mount's next transaction begins with an exchange, which then counts as done.
+    /// </summary>
+    /// <returns>That, and the most data blocks that the mount may hold.</returns>
+    public (bool Exchanges, ulong Limit) Plan(
+        LeaderTransaction transaction, in LogTrees log, ulong target, bool mayHaveLinux)
     {
-        foreach (var (other, last) in _lastTimes)
+        ulong held = log.DataAvail.TotalLen, free = held + transaction.Super.DataAlloc.TotalLen;
+        if (!_mounts.TryGetValue(log.Rid, out var usage))
+            return (free > target, ulong.MaxValue);
+
+        if (held < usage.GrantedBlocks)
+            (usage.UsedBlocks, usage.UsedAt) = (usage.UsedBlocks + usage.GrantedBlocks - held, time.GetTimestamp());
+        var age = time.GetElapsedTime(usage.ExchangedAt);
+        bool isWriter = usage.UsedBlocks >= DataSpace.WriterBlocks
+            && time.GetElapsedTime(usage.UsedAt) < ScarceInterval;
+
+        // The kernel module cannot work with a small grant, and the last blocks are left to SpaceRebalancer.
+        bool isScarce = transaction.Clients.Count > 1 && !mayHaveLinux
+            && free >= 4 * DataSpace.IdleBlocks && free < target + (target / 2);
+        bool isDue = !isScarce ? age >= Interval && free > target
+            : age >= ScarceInterval || usage.UsedBlocks >= DataSpace.BlocksBetweenExchanges
+                || held < (isWriter ? free / 2 : 2 * DataSpace.RefillThreshold);
+        if (isDue)
+            (usage.UsedBlocks, usage.ExchangedAt) = (0, time.GetTimestamp());
+        return (isDue, !isScarce ? ulong.MaxValue : !isDue ? held : isWriter ? free / 4 * 3 : DataSpace.IdleBlocks);
+    }
+
+    /// <summary>Records the free blocks with which a mount's transaction begins.</summary>
+    public void OnRefilled(LeaderTransaction transaction, in LogTrees log)
+    {
+        if (!_mounts.TryGetValue(log.Rid, out var usage))
         {
-            if (time.GetElapsedTime(last) >= Interval)
-                _ = _lastTimes.Remove(other);
+            foreach (ulong rid in _mounts.Keys)
+                _ = !transaction.Clients.ContainsKey(rid) && _mounts.Remove(rid);
+            _mounts.Add(log.Rid, usage = new Usage { ExchangedAt = time.GetTimestamp() });
         }
 
-        return _lastTimes.TryAdd(rid, time.GetTimestamp());
+        usage.GrantedBlocks = log.DataAvail.TotalLen;
     }
 
     /// <summary>Moves gaps from a mount's tree to the volume's, or the other way.</summary>
@@ -65,5 +97,15 @@ internal sealed class GapExchange(TimeProvider time)
 
         transaction.Super.DataAlloc = isToMount ? from : into;
         return (error, isToMount ? into : from);
+    }
+
+    private sealed class Usage
+    {
+        public ulong GrantedBlocks;
+        public long ExchangedAt;
+        public long UsedAt;
+
+        // Since the last exchange.
+        public ulong UsedBlocks;
     }
 }

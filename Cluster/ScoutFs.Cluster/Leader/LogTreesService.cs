@@ -231,10 +231,12 @@ internal sealed class LogTreesService
         log.MetaAvail.Flags = transaction.IsMetaLow ? AllocRoot.FlagLow : 0;
         ulong limit = _sharing.DataLimitOf(transaction, log);
 
-        // A mount that gets all free extents anyway needs no exchange, and zones have their own placement.
-        bool exchanges = limit == ulong.MaxValue && DataPlacement.ZoneBlocksOf(transaction.Super.VolumeOptions) == 0
-            && log.DataAvail.TotalLen + transaction.Super.DataAlloc.TotalLen > limits.Target
-            && !transaction.IsMetaLow && _gaps.TryBegin(log.Rid);
+        // Zones have their own placement.
+        var (exchanges, ration) = limit == ulong.MaxValue && !transaction.IsMetaLow
+            && DataPlacement.ZoneBlocksOf(transaction.Super.VolumeOptions) == 0
+            ? _gaps.Plan(transaction, log, limits.Target, _commit.MayHaveLinux())
+            : (false, ulong.MaxValue);
+        limit = Math.Min(limit, ration);
         if (error == FsError.None && exchanges)
             (error, log.DataAvail) = await GapExchange.MoveAsync(transaction, log.DataAvail, isToMount: false);
         if (error == FsError.None && exchanges && log.DataAvail.TotalLen <= limits.Target)
@@ -254,7 +256,9 @@ internal sealed class LogTreesService
 
         if (error == FsError.None && (isDue || IsOtherZoneSize(transaction, log)))
             (error, log) = await DataPlacement.RecordZonesAsync(transaction, log);
-        bool isLow = log.DataAvail.TotalLen < limits.LowBelow;
+        _gaps.OnRefilled(transaction, log);
+        bool isLow = log.DataAvail.TotalLen < limits.LowBelow
+            && (log.DataAvail.TotalLen < ration || transaction.Super.DataAlloc.TotalLen == 0);
         log.DataAvail.Flags = isLow ? AllocRoot.FlagLow : 0;
         return (error, log, !isLow || transaction.Super.DataAlloc.TotalLen == 0 || log.DataAvail.TotalLen >= limit);
     }

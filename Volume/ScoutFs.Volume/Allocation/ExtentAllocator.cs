@@ -1,4 +1,5 @@
 using System;
+using System.Numerics;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Blocks;
@@ -20,6 +21,10 @@ public sealed class ExtentAllocator : IDisposable
 {
     /// <summary>16 MiB of file data. Shorter free extents are gaps, which would slow large files down.</summary>
     public const ulong LargeBlocks = 4096;
+
+    // A shorter file is split over gaps before it gets a large extent, if each has 128 KiB and a quarter of it.
+    private const ulong MinPartBlocks = 32;
+    private const ulong MaxParts = 4;
 
     // Two items each for the extent itself and for its two neighbors.
     private const int ChangesPerExtent = 6;
@@ -52,12 +57,20 @@ public sealed class ExtentAllocator : IDisposable
     /// <summary>The maximum number of metadata blocks that one operation on the tree can allocate or free.</summary>
     public static int WorstBlocks(in AllocRoot root) => ((2 * root.Root.Height) + 4) * ChangesPerExtent;
 
-    /// <summary>Whether an extent suits a need better than another: the shortest gap that is long enough is best, then
-    /// the first large extent, then the longest of the rest.</summary>
+    /// <summary>Rates an extent's length for a need; lower is better. Gaps that are long enough for a part of it come
+    /// first, for a small need by size class. Large extents follow, and then the rest.</summary>
+    public static int RankOf(ulong count, ulong need) =>
+        count >= LargeBlocks ? (int)MinEarlyOrder
+        : count < MinPartOf(need) ? BitOperations.LeadingZeroCount(count)
+        : need < MinPartBlocks ? (int)Keys.FreeOrder(count)
+        : 0;
+
+    /// <summary>Whether an extent suits a need better than another. Within a rank, the longest is best if they are too
+    /// short. Otherwise the first is, so that deletions leave large extents at the end of the device.</summary>
     public static bool FitsBetter(in FreeExtent extent, in FreeExtent other, ulong need) =>
-        extent.Count < need || other.Count < need ? extent.Count > other.Count
-        : Math.Min(extent.Count, other.Count) >= LargeBlocks ? extent.Start < other.Start
-        : extent.Count < other.Count;
+        RankOf(extent.Count, need) - RankOf(other.Count, need) is not 0 and var order ? order < 0
+        : Math.Min(extent.Count, other.Count) < MinPartOf(need) ? extent.Count > other.Count
+        : extent.Start < other.Start;
 
     /// <summary>Adds a free extent and merges it with its neighbors.</summary>
     /// <returns>
@@ -141,6 +154,14 @@ public sealed class ExtentAllocator : IDisposable
                 first = found;
         }
 
+        // The size class below the large extents is too wide for any of its gaps to do.
+        if (Keys.FreeOrder(first.Count) == MinEarlyOrder - 1)
+        {
+            (var error, first) = await FindFitAsync(root, LargeBlocks, cancellationToken);
+            if (error != FsError.None)
+                return (error, root, default);
+        }
+
         return first.Count > 0
             ? await TakeFrontAsync(root, first, want, cancellationToken)
             : (CheckEmpty(root), root, default);
@@ -197,7 +218,8 @@ public sealed class ExtentAllocator : IDisposable
         AllocRoot root, ulong need, CancellationToken cancellationToken)
     {
         var best = default(FreeExtent);
-        for (ulong order = ulong.MaxValue; order > Keys.FreeOrder(need);)
+        ulong part = MinPartOf(need);
+        for (ulong order = ulong.MaxValue; order > Keys.FreeOrder(part);)
         {
             var (error, first) = await FindOfSizeAsync(root, order - 1, cancellationToken);
             if (error != FsError.None || first.Count == 0)
@@ -205,12 +227,12 @@ public sealed class ExtentAllocator : IDisposable
             order = Keys.FreeOrder(first.Count);
             var status = await _cursor.SeekAsync(Keys.FreeBySize(first.End - 1, first.Count), cancellationToken);
 
-            // Any extent of a higher class is long enough, and leaves a useful rest.
-            for (int left = order > Keys.FreeOrder(need) ? 1 : MaxCompared; status == BtreeStatus.Found;)
+            // Within a size class, extents are sorted by address.
+            for (int left = MaxCompared; status == BtreeStatus.Found;)
             {
                 var extent = FreeExtent.FromSizeKey(_cursor.Key);
                 best = extent.IsSound && FitsBetter(extent, best, need) ? extent : best;
-                if (--left == 0 || best.Count == need || Keys.FreeOrder(extent.Count) != order)
+                if (--left == 0 || extent.Count >= part || Keys.FreeOrder(extent.Count) != order)
                     break;
                 status = await _cursor.MoveNextAsync(cancellationToken);
             }
@@ -260,6 +282,9 @@ public sealed class ExtentAllocator : IDisposable
         _cursor.Dispose();
         _trees.Dispose();
     }
+
+    private static ulong MinPartOf(ulong need) =>
+        need >= LargeBlocks ? need : Math.Min(need, Math.Max(MinPartBlocks, need / MaxParts));
 
     private bool HasSpace(in AllocRoot root)
     {

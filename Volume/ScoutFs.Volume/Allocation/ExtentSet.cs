@@ -11,6 +11,9 @@ public sealed class ExtentSet
     /// <summary>The number of extents after coalescing.</summary>
     public int Count => _extents.Count;
 
+    /// <summary>The extent at a position in ascending order.</summary>
+    public FreeExtent this[int index] => _extents[index];
+
     /// <summary>Adds an extent, which must not overlap the set.</summary>
     public void Add(in FreeExtent extent)
     {

@@ -145,7 +145,7 @@ public struct FallocateOperation(
             {
                 if (plan.Count > 0)
                     return true;
-                context.Need(context.Transaction.DataSpace, releasesLocks: false);
+                context.Need(context.Transaction.DataSpace.Missing, releasesLocks: false);
                 return false;
             }
 

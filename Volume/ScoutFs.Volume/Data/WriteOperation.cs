@@ -223,6 +223,7 @@ public struct WriteOperation : IOperation
         }
 
         Apply(context, inode, first, end, plan, keepsVersion);
+        WritePlanner.OnWritten(context, _ino, Offset, endOffset, size);
         return true;
     }
 

@@ -12,14 +12,20 @@ namespace ScoutFs.Volume.Data;
 /// regions within its size. Space for its growth is set aside in memory, so nothing ever has to be returned.</summary>
 internal static class WritePlanner
 {
-    // A growing file is expected to reach the next size class of free extents.
+    // A growing file is expected to reach the next size class of free extents, but beyond 512 KiB only to double and
+    // to get a few more writes. Higher guesses would split the extents that large files need.
     private const ulong GrowthFactor = 7;
+    private const ulong MaxFastGrowthBlocks = 128;
+    private const ulong ExpectedWrites = 7;
+
+    // 12 MiB. No guess gives a smaller file a large extent while there are gaps for it.
+    private const ulong LargeFileBlocks = 3072;
 
     // Below 128 KiB, a window only doubles a file, because most such files end soon.
     private const ulong SmallFileBlocks = 32;
 
     // Other writers may take what a search has found.
-    private const int MaxSearches = 3;
+    private const int MaxSearches = 4;
 
     /// <summary>Reserves free blocks for all holes and offline blocks of a range. Returns false, and reserves nothing,
     /// if the operation must wait for <see cref="DataSpace"/> or for the extents of the region.</summary>
@@ -37,18 +43,29 @@ internal static class WritePlanner
         ref int searchCount,
         List<DataExtent> plan)
     {
-        var region = range;
+        var (space, region) = (context.Transaction.DataSpace, range);
         if (!policy.IsContiguousOnly && !FindRegion(context, inode, policy.PreallocBlocks, ref region))
             return false;
         if (TryReserve(context, inode, region, policy, ref searchCount, plan)
-            || (region != range && !context.Transaction.DataSpace.HasSearches
+            || (region != range && space.Missing == space
                 && TryReserve(context, inode, range, policy, ref searchCount, plan)))
         {
             return true;
         }
 
-        context.Need(context.Transaction.DataSpace, releasesLocks: false);
+        context.Need(space.Missing, releasesLocks: false);
         return false;
+    }
+
+    /// <summary>Gives up a file's window if a write looks like the last one of a copy. Not every front end sees the
+    /// close, and the windows of closed files would hold the best extents of a full volume.</summary>
+    public static void OnWritten(OperationContext context, ulong ino, ulong offset, ulong endOffset, ulong oldSize)
+    {
+        // The kernel cuts a full write short by less than a block if the caller's buffer is unaligned.
+        if (endOffset >= oldSize && endOffset % FormatConstants.SmallBlockBytes != 0
+            && FileIoContext.BlocksOf(endOffset) % SmallFileBlocks != 0
+            && offset % (SmallFileBlocks * FormatConstants.SmallBlockBytes) == 0)
+            context.Transaction.DataSpace.Windows.Release(ino);
     }
 
     /// <summary>Takes blocks for a request, unless a refill should come first.</summary>
@@ -57,7 +74,7 @@ internal static class WritePlanner
     {
         taken = default;
         var space = context.Transaction.DataSpace;
-        if (searchCount >= MaxSearches || !space.TryBeginSearch(request))
+        if (searchCount >= MaxSearches || !space.ShouldWait(request))
             return space.TryTake(request, item, out taken);
         searchCount++;
         return false;
@@ -86,7 +103,7 @@ internal static class WritePlanner
             }
 
             ulong stop = isInside ? next.End : next.Start;
-            var (expected, ahead) = Predict(inode.Item, block, isInside, goal != 0, policy);
+            var (expected, ahead) = Predict(inode.Item, block, end - range.First, isInside, goal != 0, policy);
             var request = new BlockRequest(inode.Ino, block, Math.Min(stop, end) - block)
             {
                 Goal = goal,
@@ -108,17 +125,22 @@ internal static class WritePlanner
     }
 
     private static (ulong Expected, ulong Ahead) Predict(
-        in InodeItem item, ulong block, bool isOffline, bool isSequential, AllocationPolicy policy)
+        in InodeItem item, ulong block, ulong count, bool isOffline, bool isSequential, AllocationPolicy policy)
     {
         // A recall knows the size, and so does a copy that has set it first.
         ulong size = FileIoContext.BlocksOf(item.Size);
         ulong online = item.OnlineBlocks;
         if (size > block && (isOffline || block == online))
             return (size - block, size - block);
-        if (!isSequential)
+
+        // Programs copy in multiples of 128 KiB, so such a first write is seldom the last.
+        if (!isSequential && (block > 0 || count % SmallFileBlocks != 0))
             return default;
         ulong growth = GrowthFactor * Math.Min(online, DataSpace.RefillBlocks);
-        return (growth, Math.Min(online < SmallFileBlocks ? online : growth, policy.PreallocBlocks));
+        ulong expected = Math.Max(Math.Min(growth, MaxFastGrowthBlocks), online + (ExpectedWrites * count));
+        return (
+            online < LargeFileBlocks ? Math.Min(expected, ExtentAllocator.LargeBlocks - 1) : expected,
+            Math.Min(online < SmallFileBlocks ? online : growth, policy.PreallocBlocks));
     }
 
     // Widens a range within a hole to its aligned region, but to no more blocks than the file has online.

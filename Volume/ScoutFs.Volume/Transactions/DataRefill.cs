@@ -2,7 +2,6 @@ using System;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Allocation;
-using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Transactions;
@@ -94,9 +93,9 @@ internal sealed class DataRefill(Lock gate, LogTreeWriter writer, Transaction tr
         for (ulong blocks = 0; gapCount > 0 && blocks < DataSpace.RefillThreshold; gapCount--)
         {
             var (error, found) = await writer.FindDataAsync(need, request.Goal);
-            if (error != FsError.None || found.Count == 0 || ExtentPool.RankOf(found.Count, need) > rank)
+            if (error != FsError.None || found.Count == 0 || ExtentAllocator.RankOf(found.Count, need) > rank)
                 return error;
-            rank = ExtentPool.RankOf(found.Count, need);
+            rank = ExtentAllocator.RankOf(found.Count, need);
             lock (gate)
             {
                 if (!transaction.HasSpareBlocks || (found.Start != request.Goal && !_space.Accepts(need, found.Count)))
@@ -150,8 +149,7 @@ internal sealed class DataRefill(Lock gate, LogTreeWriter writer, Transaction tr
         lock (gate)
         {
             // A commit obtains more blocks unless the leader has none left and this mount has freed none.
-            bool isLow = (writer.Log.DataAvail.Flags.Value & AllocRoot.FlagLow) != 0
-                && !hasFreed() && writer.Log.DataFreed.TotalLen == 0UL;
+            bool isLow = writer.IsDataLow && !hasFreed() && writer.Log.DataFreed.TotalLen == 0UL;
             bool needsWindows = _space.FreeBlocks < DataSpace.RefillThreshold && (isLow || !_space.IsRefillDue);
             if (needsWindows && _space.Windows.CloseAll())
                 return FsError.None;

@@ -24,15 +24,30 @@ public sealed class DataSpace : IPrerequisite
     /// chunk.</summary>
     public const ulong RefillThreshold = 1024;
 
+    /// <summary>1 MiB. A mount that allocates this much counts as a writer when the leader rations free space.
+    /// </summary>
+    public const ulong WriterBlocks = 256;
+
+    /// <summary>16 MiB: the ration of any other mount.</summary>
+    public const ulong IdleBlocks = 4096;
+
+    /// <summary>32 MiB: what a writer allocates before its ration is replaced again.</summary>
+    public const long BlocksBetweenExchanges = 8192;
+
     // Each extent in the pool makes allocations and commits slower.
     private const int MaxExtents = 32;
     private const int MaxGapsOfSearch = 16;
+
+    // 2 MiB. A large file asks for another ration before it takes shorter extents.
+    private const ulong MinGoodBlocks = 512;
 
     // After this many commits without an allocation, checkpoints no longer refill the pool in advance.
     private const int MaxIdleCommits = 4;
 
     private readonly Transaction _transaction;
     private readonly Counters _counters;
+    private readonly Improvement _search;
+    private readonly Improvement _exchange;
     private readonly ExtentPool _free = new();
 
     // The requests for which the next refill searches the tree.
@@ -49,6 +64,10 @@ public sealed class DataSpace : IPrerequisite
     private ulong _grantedBlocks;
     private long _allocatedBefore;
 
+    // The leader has held free blocks back, and the count of allocated ones from which the mount may ask for them.
+    private bool _isRationed;
+    private long _nextExchangeAt;
+
     // The file that last took blocks from outside a window.
     private ulong _lastIno;
 
@@ -58,10 +77,17 @@ public sealed class DataSpace : IPrerequisite
         _transaction = transaction;
         _counters = counters;
         Windows = new FileWindows(time, _free.Add);
+        _search = new Improvement(transaction.TakeDataAsync);
+        _exchange = new Improvement(transaction.CommitAsync);
+        Missing = this;
     }
 
+    /// <summary>The prerequisite of the operation that <see cref="ShouldWait"/> or <see cref="TryTake"/> has just
+    /// stopped.</summary>
+    public IPrerequisite Missing { get; private set; }
+
     /// <summary>Free extents in memory.</summary>
-    public int ExtentCount => _free.Extents.Count + Windows.ExtentCount;
+    public int ExtentCount => _free.Count + Windows.ExtentCount;
 
     /// <summary>Free blocks in memory that any file can use.</summary>
     public ulong FreeBlocks => _free.Blocks;
@@ -81,27 +107,15 @@ public sealed class DataSpace : IPrerequisite
     /// <summary>Whether the next refill has to search the tree for a request.</summary>
     internal bool HasSearches => _searches.Count > 0;
 
-    /// <summary>Checks whether the tree may have a better extent for a request than the pool. If so, the operation
-    /// should make this instance its prerequisite, but only a few times. The caller must hold the transaction.
+    /// <summary>Checks whether the tree or the leader may have a better extent for a request than the pool. If so, the
+    /// operation should wait for <see cref="Missing"/>, but only a few times. The caller must hold the transaction.
     /// </summary>
-    public bool TryBeginSearch(in BlockRequest request)
+    public bool ShouldWait(in BlockRequest request)
     {
-        // A search never waits for a commit.
-        bool maySearch = !_transaction.IsCommitting && _transaction.HasSpareBlocks
-            && _transaction.GrantedDataBlocks > FreeBlocks + Windows.Blocks;
-        if (!maySearch || _searches.Count >= MaxExtents || Windows.Has(request.Ino, request.Block))
+        if (_transaction.IsCommitting || Windows.Has(request.Ino, request.Block))
             return false;
-        if (FreeBlocks > 0)
-        {
-            ulong need = request.Need;
-            var best = _free.Extents[_free.Choose(need, request.Goal)];
-            int possible = Math.Max(ExtentPool.RankOf(need, need), _searched[BitOperations.Log2(need)].Rank);
-            if (best.Start == request.Goal || ExtentPool.RankOf(best.Count, need) <= possible)
-                return false;
-        }
-
-        _searches.Enqueue(request);
-        return true;
+        Missing = TryBeginSearch(request) ? _search : TryBeginExchange(request) ? _exchange : this;
+        return Missing != this;
     }
 
     /// <summary>Allocates up to the requested number of blocks. The caller must hold the transaction.</summary>
@@ -113,7 +127,7 @@ public sealed class DataSpace : IPrerequisite
     {
         // The next transaction may not own these extents.
         Invariant.Require(!_transaction.IsClosing);
-        _idleCommits = 0;
+        (_idleCommits, Missing) = (0, this);
         var (ino, block, want) = request;
         if (!Windows.TryTake(ino, block, want, out extent))
         {
@@ -148,7 +162,8 @@ public sealed class DataSpace : IPrerequisite
     internal void Freeze(List<FreeExtent> unused)
     {
         unused.Clear();
-        unused.AddRange(_free.Extents);
+        for (int i = 0; i < _free.Count; i++)
+            unused.Add(_free[i]);
         Windows.ListExtents(unused);
         _new.Clear();
         foreach (var extent in unused)
@@ -157,8 +172,9 @@ public sealed class DataSpace : IPrerequisite
     }
 
     /// <summary>Empties the pool for a new transaction. The leader may have reassigned its extents.</summary>
-    internal void Begin(ulong grantedBlocks, int metaBlocks)
+    internal void Begin(ulong grantedBlocks, bool isLow, int metaBlocks)
     {
+        _isRationed = !isLow && grantedBlocks < RefillBlocks;
         _grantedBlocks = grantedBlocks;
         _allocatedBefore = AllocatedBlocks;
         _free.Clear();
@@ -187,16 +203,16 @@ public sealed class DataSpace : IPrerequisite
     /// </summary>
     internal bool Accepts(ulong need, ulong count)
     {
-        int rank = ExtentPool.RankOf(count, need);
+        int rank = ExtentAllocator.RankOf(count, need);
         _searched[BitOperations.Log2(need)].Rank = rank;
-        int own = FreeBlocks == 0 ? int.MaxValue : ExtentPool.RankOf(_free.Extents[_free.Choose(need)].Count, need);
+        int own = FreeBlocks == 0 ? int.MaxValue : ExtentAllocator.RankOf(_free[_free.Choose(need)].Count, need);
         return rank < own || (rank == own && count < ExtentAllocator.LargeBlocks);
     }
 
     /// <summary>Removes the shortest extent for its return to the tree, if the pool has too many.</summary>
     internal bool TryTakeSurplus(out FreeExtent extent)
     {
-        bool hasSurplus = _free.Extents.Count > MaxExtents;
+        bool hasSurplus = _free.Count > MaxExtents;
         extent = hasSurplus ? _free.TakeFront(_free.Choose(1), ulong.MaxValue) : default;
         if (hasSurplus)
             _new.Remove(extent);
@@ -210,6 +226,38 @@ public sealed class DataSpace : IPrerequisite
         Windows.Restore(piece.Ino, piece.Block + (taken.Start - piece.Extent.Start), taken);
     }
 
+    private bool TryBeginSearch(in BlockRequest request)
+    {
+        if (!_transaction.HasSpareBlocks || _transaction.GrantedDataBlocks <= FreeBlocks + Windows.Blocks
+            || _searches.Count >= MaxExtents)
+            return false;
+        if (FreeBlocks > 0)
+        {
+            ulong need = request.Need;
+            var best = _free[_free.Choose(need, request.Goal)];
+            int possible = Math.Max(ExtentAllocator.RankOf(need, need), _searched[BitOperations.Log2(need)].Rank);
+            if (best.Start == request.Goal || ExtentAllocator.RankOf(best.Count, need) <= possible)
+                return false;
+        }
+
+        _searches.Enqueue(request);
+        return true;
+    }
+
+    // A commit makes the leader replace a writer's ration.
+    private bool TryBeginExchange(in BlockRequest request)
+    {
+        if (!_isRationed || request.Need < MinGoodBlocks || FreeBlocks == 0
+            || AllocatedBlocks - _allocatedBefore < (long)WriterBlocks)
+            return false;
+        var best = _free[_free.Choose(request.Need, request.Goal)];
+        bool isGood = best.Start == request.Goal || best.Count >= MinGoodBlocks;
+        if (_grantedBlocks > IdleBlocks && (isGood || AllocatedBlocks < _nextExchangeAt))
+            return false;
+        _nextExchangeAt = AllocatedBlocks + BlocksBetweenExchanges;
+        return true;
+    }
+
     // Leaves the mount enough for any one operation, and most of its blocks for other windows.
     private bool TryOpenWindow(in BlockRequest request, in InodeItem item)
     {
@@ -218,12 +266,21 @@ public sealed class DataSpace : IPrerequisite
         if (count <= request.Count || left <= 2 * RefillThreshold)
             return false;
         count = Math.Min(count, Math.Min(_grantedBlocks / 16, left - (2 * RefillThreshold)));
-        int best = _free.Choose(Math.Max(count, request.Need), start == request.Block ? request.Goal : 0);
-        count = Math.Min(count, _free.Extents[best].Count);
+        bool isMedium = request.Expected is > 0 and < ExtentAllocator.LargeBlocks;
+        ulong need = isMedium ? request.Need : Math.Max(count, request.Need);
+        int best = _free.Choose(need, start == request.Block ? request.Goal : 0);
+        count = Math.Min(count, _free[best].Count);
         if (count <= request.Count)
             return false;
         bool isReached = start + count >= request.Block + request.Count;
         Windows.Open(request.Ino, isReached ? start : request.Block, _free.TakeFront(best, count));
         return true;
+    }
+
+    // Finding no better extent does not mean that the pool lacks the blocks.
+    private sealed class Improvement(Func<CancellationToken, ValueTask<FsError>> run) : IPrerequisite
+    {
+        public async ValueTask<FsError> ResolveAsync(CancellationToken cancellationToken) =>
+            await run(cancellationToken) is not FsError.NoSpace and var error ? error : FsError.None;
     }
 }

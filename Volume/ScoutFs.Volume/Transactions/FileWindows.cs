@@ -56,7 +56,7 @@ internal sealed class FileWindows(TimeProvider time, Action<FreeExtent> release)
         ulong online = item.OnlineBlocks;
         ulong size = (item.Size.Value + FormatConstants.SmallBlockBytes - 1) / FormatConstants.SmallBlockBytes;
         bool isSizeSet = size > block;
-        if (!isSizeSet && !isInterrupted)
+        if (!isSizeSet && !isInterrupted && !_windows.ContainsKey(ino))
             return default;
         ulong end = _windows.TryGetValue(ino, out var window) ? window.End : 0;
         if ((isSizeSet ? size : online) < MinFileBlocks || end > block || block > online + MaxSkippedBlocks)
@@ -155,6 +155,13 @@ internal sealed class FileWindows(TimeProvider time, Action<FreeExtent> release)
             return false;
         _suspended.RemoveAt(_suspended.Count - 1);
         return true;
+    }
+
+    /// <summary>Releases the blocks of one file.</summary>
+    public void Release(ulong ino)
+    {
+        if (_windows.ContainsKey(ino))
+            _ = Close(ino);
     }
 
     /// <summary>Releases all blocks, because the mount has no others. Returns whether there were any.</summary>

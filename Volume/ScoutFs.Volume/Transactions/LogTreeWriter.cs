@@ -81,6 +81,9 @@ internal sealed class LogTreeWriter : IDisposable
     /// metadata low flag cleared. May be read without the mount lock.</summary>
     public long RefillCount => Interlocked.Read(ref _refillCount);
 
+    /// <summary>Whether the leader had no more data blocks when the transaction began.</summary>
+    public bool IsDataLow => (_log.DataAvail.Flags.Value & AllocRoot.FlagLow) != 0;
+
     /// <summary>Describes the structure that caused the last error.</summary>
     public string Fault { get; private set; } = "";
 

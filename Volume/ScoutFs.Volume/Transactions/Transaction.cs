@@ -254,6 +254,6 @@ public sealed partial class Transaction : IDisposable
         Generation = CommitStamp + 1;
         HasCheckpoint = false;
         FreedDataBlocks = 0;
-        DataSpace.Begin(log.DataAvail.TotalLen, _writer.AvailableBlocks);
+        DataSpace.Begin(log.DataAvail.TotalLen, _writer.IsDataLow, _writer.AvailableBlocks);
     }
 }

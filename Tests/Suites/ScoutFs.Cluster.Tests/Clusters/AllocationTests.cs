@@ -9,6 +9,7 @@ using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
+using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Cluster.Tests.Clusters;
 
@@ -64,6 +65,26 @@ internal sealed class AllocationTests
 
         DataExtent[] extents = [.. await WriteAsync(nodes[0], "a", 256), .. await WriteAsync(nodes[1], "b", 256)];
         Assert.That(extents.Any(extent => extent.Blkno <= gaps[1] && extent.Blkno + extent.Count > gaps[10]));
+    });
+
+    [Test]
+    public void ScarceSpace_OfIdleNodes_GoesToTheWriter() => Run(1, 65_536, async (cluster, nodes) =>
+    {
+        foreach (var node in nodes.Concat(nodes))
+            await CommitLaterAsync(cluster, node);
+        Assert.That(nodes.Select(GrantOf), Is.All.InRange(DataSpace.RefillThreshold, DataSpace.IdleBlocks));
+
+        _ = await WriteAsync(nodes[1], "first", 256);
+        _ = await WriteAsync(nodes[1], "second", 256);
+        Assert.That(GrantOf(nodes[1]), Is.GreaterThan(32_768));
+
+        // Rations never cause ENOSPC.
+        var fs = nodes[2].Node.Fs;
+        ulong ino = await nodes[2].CreateAsync("all");
+        for (int mib = 0; mib < 250; mib++)
+            Ok((await fs.WriteAsync(ino, 0, Zeros, true, false, default)).Error);
+
+        static ulong GrantOf(SimMember node) => node.Node.Mount.Transaction.GrantedDataBlocks;
     });
 
     private static async Task ChurnAsync(FileSystem fs, ulong ino, Prng prng)
