@@ -5,7 +5,6 @@ using ScoutFs.Cluster.Nodes;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Tests.Clusters;
