@@ -72,14 +72,14 @@ internal sealed class GapExchange(TimeProvider time)
     /// <summary>Moves gaps from a mount's tree to the volume's, or the other way.</summary>
     /// <returns>None and the mount's tree; NoSpace; or a read error.</returns>
     public static async ValueTask<(FsError Error, AllocRoot Avail)> MoveAsync(
-        LeaderTransaction transaction, AllocRoot avail, bool isToMount)
+        LeaderTransaction transaction, AllocRoot avail, bool isToMount, ulong ration = ulong.MaxValue)
     {
         var (from, into) = isToMount ? (transaction.Super.DataAlloc, avail) : (avail, transaction.Super.DataAlloc);
         var (extents, error) = (transaction.Extents, FsError.None);
         for (ulong order = 0; order < Keys.FreeOrder(ExtentAllocator.LargeBlocks); order++)
         {
             // A mount returns more than it gets, or its gaps would pile up.
-            ulong limit = into.TotalLen + (isToMount ? MaxGivenBlocks : 16 * MaxGivenBlocks);
+            ulong limit = into.TotalLen + (isToMount ? Math.Min(MaxGivenBlocks, ration / 6) : 16 * MaxGivenBlocks);
             for (int left = isToMount ? MaxGaps : 2 * MaxGaps;
                 left > 0 && error == FsError.None && into.TotalLen < limit && transaction.RemainingBlocks > KeptBlocks;
                 left--)

@@ -240,7 +240,7 @@ internal sealed class LogTreesService
         if (error == FsError.None && exchanges)
             (error, log.DataAvail) = await GapExchange.MoveAsync(transaction, log.DataAvail, isToMount: false);
         if (error == FsError.None && exchanges && log.DataAvail.TotalLen <= limits.Target)
-            (error, log.DataAvail) = await GapExchange.MoveAsync(transaction, log.DataAvail, isToMount: true);
+            (error, log.DataAvail) = await GapExchange.MoveAsync(transaction, log.DataAvail, isToMount: true, ration);
         bool hasSurplus = log.DataAvail.TotalLen > limit;
         bool isDue = hasSurplus || log.DataAvail.TotalLen < limits.RefillBelow;
         if (error == FsError.None && hasSurplus)

@@ -22,9 +22,10 @@ public sealed class ExtentAllocator : IDisposable
     /// <summary>16 MiB of file data. Shorter free extents are gaps, which would slow large files down.</summary>
     public const ulong LargeBlocks = 4096;
 
-    // A shorter file is split over gaps before it gets a large extent, if each has 128 KiB and a quarter of it.
+    // A shorter file is split over gaps before it gets a large extent, if each has 128 KiB and a share of it.
     private const ulong MinPartBlocks = 32;
-    private const ulong MaxParts = 4;
+    private const ulong UsualParts = 4;
+    private const ulong MaxParts = 16;
 
     // Two items each for the extent itself and for its two neighbors.
     private const int ChangesPerExtent = 6;
@@ -61,7 +62,8 @@ public sealed class ExtentAllocator : IDisposable
     /// first, for a small need by size class. Large extents follow, and then the rest.</summary>
     public static int RankOf(ulong count, ulong need) =>
         count >= LargeBlocks ? (int)MinEarlyOrder
-        : count < MinPartOf(need) ? BitOperations.LeadingZeroCount(count)
+        : count < MinPartOf(need, MaxParts) ? BitOperations.LeadingZeroCount(count)
+        : count < MinPartOf(need) ? (int)MinEarlyOrder - 1
         : need < MinPartBlocks ? (int)Keys.FreeOrder(count)
         : 0;
 
@@ -219,7 +221,7 @@ public sealed class ExtentAllocator : IDisposable
     {
         var best = default(FreeExtent);
         ulong part = MinPartOf(need);
-        for (ulong order = ulong.MaxValue; order > Keys.FreeOrder(part);)
+        for (ulong order = ulong.MaxValue; order > Keys.FreeOrder(MinPartOf(need, MaxParts));)
         {
             var (error, first) = await FindOfSizeAsync(root, order - 1, cancellationToken);
             if (error != FsError.None || first.Count == 0)
@@ -283,8 +285,8 @@ public sealed class ExtentAllocator : IDisposable
         _trees.Dispose();
     }
 
-    private static ulong MinPartOf(ulong need) =>
-        need >= LargeBlocks ? need : Math.Min(need, Math.Max(MinPartBlocks, need / MaxParts));
+    private static ulong MinPartOf(ulong need, ulong parts = UsualParts) =>
+        need >= LargeBlocks ? need : Math.Min(need, Math.Max(MinPartBlocks, need / parts));
 
     private bool HasSpace(in AllocRoot root)
     {
