@@ -33,6 +33,14 @@ internal sealed class MappedHoles(FileSystem fs)
         var (ino, thread) = (request.Header.Node, request.Header.Pid);
         if ((wanted.FileFlags & FuseCreateIn.AccessMode) != FuseNative.ReadWrite)
             return false;
+
+        // The read lock would cost a handoff of its own before the write lock of the pages.
+        if (!fs.TryGetAttributes(ino, out _)
+            && await fs.CheckFreeSpaceAsync(FileIoContext.BlocksOf(wanted.Length), request.Interrupted) == FsError.None)
+        {
+            return false;
+        }
+
         var (error, item) = await fs.GetAttributesAsync(ino, request.Interrupted);
         if (error != FsError.None || !IsSparse(item) || wanted.Offset >= item.Size)
             return false;
