@@ -10,13 +10,17 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse.PageCache;
 
-/// <summary>Refuses a hole to a mapping that may be writable, if the volume has no space to write it back
-/// together with the file's holes that the kernel has got before.</summary>
+/// <summary>Secures the space of a hole before a mapping that may be writable gets it, if the volume is nearly full.
+/// </summary>
 /// <remarks>FUSE does not report stores, so the page fault is the last moment at which the process can get SIGBUS
-/// instead of losing its data. Thread-safe.</remarks>
+/// instead of losing its data. With more free space nothing is allocated, because a load would keep the block too.
+/// Thread-safe.</remarks>
 /// <param name="fs">The filesystem.</param>
 internal sealed class MappedHoles(FileSystem fs)
 {
+    // 256 MiB, for the dirty pages of other files and nodes.
+    private const ulong SpareBlocks = 65536;
+
     // By default, the kernel writes a dirty page back within 35 seconds.
     private const long WritebackMs = 40_000;
 
@@ -35,12 +39,8 @@ internal sealed class MappedHoles(FileSystem fs)
             return false;
 
         // The read lock would cost a handoff of its own before the write lock of the pages.
-        if (!fs.TryGetAttributes(ino, out _)
-            && await fs.CheckFreeSpaceAsync(FileIoContext.BlocksOf(wanted.Length), request.Interrupted) == FsError.None)
-        {
+        if (!fs.TryGetAttributes(ino, out _) && await HasFreeAsync(SpareBlocks, request))
             return false;
-        }
-
         var (error, item) = await fs.GetAttributesAsync(ino, request.Interrupted);
         if (error != FsError.None || !IsSparse(item) || wanted.Offset >= item.Size)
             return false;
@@ -48,15 +48,22 @@ internal sealed class MappedHoles(FileSystem fs)
         ulong holes = await fs.CountHolesAsync(ino, wanted.Offset, end, request.Interrupted);
         if (holes == 0 || (_calls.TryRead(thread, IsPageFault, out bool isFault) && !isFault))
             return false;
-        if (await fs.CheckFreeSpaceAsync(Add(ino, item, (long)holes), request.Interrupted) != FsError.NoSpace)
+        if (await HasFreeAsync(Add(ino, item, (long)holes) + SpareBlocks, request))
             return false;
 
         // A thread that reads ahead may be running. After a failure it requests each page that it needs, and waits.
-        bool isRefused = wanted.Length > FormatConstants.SmallBlockBytes
-            || await _calls.IdentifyAsync(thread, IsPageFault);
-        _ = Add(ino, item, -(long)holes);
-        return isRefused;
+        ulong owed = Add(ino, item, -(long)holes);
+        if (wanted.Length > Environment.SystemPageSize)
+            return true;
+        return await _calls.IdentifyAsync(thread, IsPageFault)
+            && (await fs.CheckFreeSpaceAsync(owed + holes, request.Interrupted) == FsError.NoSpace
+                || await fs.FallocateAsync(ino, wanted.Offset, end - wanted.Offset, true, request.Interrupted)
+                    == FsError.NoSpace);
     }
+
+    private async ValueTask<bool> HasFreeAsync(ulong blocks, FuseRequest request) => blocks <= fs.GrantedDataBlocks
+        || await fs.GetSpaceAsync(request.Interrupted) is not (FsError.None, var space)
+        || blocks <= space.FreeDataBlocks;
 
     // Returns the blocks that the writeback of all supplied holes of a file would need.
     private ulong Add(ulong ino, in InodeItem item, long blocks)

@@ -41,6 +41,7 @@ public sealed class FullVolumeTests
         // Each of these may be dirty, so together they need all that is free.
         for (int i = 1; i <= freePages; i++)
             peer.Call("touch", "writer", (3 * Distance) + (i << 20)).Ok();
+        Assert.That(spare.Fallocate(Allocation.Extend, Page, Page).Error, Is.EqualTo(Errno.ENOSPC));
         peer.Begin("touch", "writer", 3 * Distance);
         Assert.That(peer.WaitForExit(), Is.EqualTo(KilledByBusError));
     }

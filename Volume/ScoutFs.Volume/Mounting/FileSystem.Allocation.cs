@@ -16,7 +16,8 @@ public sealed partial class FileSystem
     // Direct-mapped cache: a hash of number and version for each inode that is known to have no preallocation.
     private readonly ulong[] _withoutPreallocation = new ulong[1 << 14];
 
-    private ulong GrantedDataBlocks
+    /// <summary>The free data blocks that this mount can allocate without the leader.</summary>
+    public ulong GrantedDataBlocks
     {
         get
         {
