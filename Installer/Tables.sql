@@ -23,6 +23,9 @@ INSERT INTO `MsiServiceConfig` (`MsiServiceConfig`, `Name`, `Event`, `ConfigType
   VALUES ('Preshutdown', 'ScoutFs', 5, 7, '120000', 'Service');
 INSERT INTO `InstallExecuteSequence` (`Action`, `Sequence`) VALUES ('MsiConfigureServices', 5850);
 
+-- wixl ignores Vital (0x8000), without which an installation can succeed although it could not create the service.
+UPDATE `ServiceInstall` SET `ErrorControl` = 32769 WHERE `ServiceInstall` = 'Service';
+
 -- Only administrators may access the configuration, which controls a SYSTEM service, and the logs, which contain file
 -- names. The folder is permanent: 0x10.
 CREATE TABLE `MsiLockPermissionsEx` (
