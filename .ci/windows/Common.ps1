@@ -28,9 +28,11 @@ function ConvertTo-Argument([string] $Text) {
     '"' + ($Text -replace '(\\*)"', '$1$1\"' -replace '(\\+)$', '$1$1') + '"'
 }
 
-# Runs a program and returns its standard output. Fails on a timeout or an exit code other than 0.
+# Runs a program and returns its standard output. Fails on a timeout or an exit code other than 0. $OutputFile
+# receives that output even then.
 function Invoke-Program(
-    [string] $Program, [string[]] $Arguments, [int] $Seconds = 1200, [string] $Folder, [pscredential] $User
+    [string] $Program, [string[]] $Arguments, [int] $Seconds = 1200, [string] $Folder, [pscredential] $User,
+    [string] $OutputFile
 ) {
     $path = @(Get-Command $Program -CommandType Application -ErrorAction Stop)[0].Path
     $line = @(foreach ($argument in $Arguments) { ConvertTo-Argument $argument }) -join ' '
@@ -55,6 +57,7 @@ function Invoke-Program(
         }
         # A daemon that the program has started may have inherited the pipes.
         $output, $errors = foreach ($stream in $streams) { if ($stream.Wait(10000)) { $stream.Result } else { '' } }
+        if ($OutputFile) { [IO.File]::WriteAllText($OutputFile, $output) }
         if ($failure) { throw "$Program $line ${failure}:`n$output$errors" }
         if ($errors) { Write-Host $errors }
         $output
@@ -63,10 +66,22 @@ function Invoke-Program(
     }
 }
 
-# Every call of these three functions is checked against the program's syntax. Quote arguments that contain commas.
+# Every call of these four functions is checked against the program's syntax. Quote arguments that contain commas.
 function Invoke-ScoutFs { Invoke-Program scoutfs $args }
 
 function Invoke-Archiver { Invoke-Program scoutfs-archiver $args }
+
+# The first argument names the results: selftest-NAME.json and .txt. A failure fails the step, but does not end it.
+function Invoke-SelfTest {
+    $name, $words = $args
+    $stem = Join-Path $Results "selftest-$name"
+    try {
+        $null = Invoke-Program scoutfs (@('selftest', '--json', '--report', "$stem.txt") + $words) `
+            -Seconds 3600 -OutputFile "$stem.json"
+    } catch {
+        Add-StepFailure $_
+    }
+}
 
 # Returns the running process. The first argument is the file for its output; errors go to FILE.errors.
 function Start-ScoutFs {
@@ -78,6 +93,18 @@ function Start-ScoutFs {
     # Without an open handle, the exit code is lost.
     $null = $process.Handle
     $process
+}
+
+# A skipped check does not fail the self-test. In these groups of its results, only a documented limit may skip one.
+function Assert-Checked([string] $Name, [string[]] $Groups) {
+    $checks = (ConvertFrom-Json ([IO.File]::ReadAllText((Join-Path $Results "selftest-$Name.json")))).checks
+    $gaps = foreach ($group in $Groups) {
+        $members = @($checks | Where-Object name -Like "$group.*")
+        if (-not $members) { "${group}: no such checks" }
+        $members | Where-Object { $_.result -eq 'skipped' -and $_.detail -notlike 'documented limit:*' } |
+            ForEach-Object { "$($_.name): $($_.detail)" }
+    }
+    Assert-That (-not $gaps) "The self-test '$Name' did not run:`n$($gaps -join "`n")"
 }
 
 # Windows PowerShell passes a JSON array on as one object; this returns its elements.
@@ -217,26 +244,33 @@ function Test-FaultUnderWrites([string] $Folder, [scriptblock] $Fault, [scriptbl
     [IO.File]::WriteAllText((Join-Path $Folder 'after.txt'), 'written after the fault')
 }
 
+# Fails the step that Invoke-Steps is running.
+function Add-StepFailure([Management.Automation.ErrorRecord] $Failure) {
+    Write-Host "FAILED: $Failure`n$($Failure.ScriptStackTrace)"
+    $stepFailures.Add("$Failure")
+}
+
 # Runs named script blocks in order and prints a summary. Returns the number that failed or did not run. A failure of
-# a step in $Required ends the run.
-function Invoke-Steps([Collections.IDictionary] $Table, [string[]] $Names, [string[]] $Required) {
-    $isBlocked = $false
-    $outcomes = foreach ($stepName in $Names) {
+# a step in $Required ends the run. $Reset runs after each failed step. steps.json is rewritten after every step, so
+# that it exists even if a later one hangs.
+function Invoke-Steps(
+    [Collections.IDictionary] $Table, [string[]] $Names, [string[]] $Required, [scriptblock] $Reset = { }
+) {
+    $outcomes = @(foreach ($stepName in $Names) {
+        [pscustomobject] @{ Step = $stepName; Result = 'not run'; Seconds = 0; Failure = '' }
+    })
+    foreach ($outcome in $outcomes) {
+        Write-Host "=== $($outcome.Step)"
         $stepClock = [Diagnostics.Stopwatch]::StartNew()
-        $outcome = 'not run'
-        if (-not $isBlocked) {
-            Write-Host "=== $stepName"
-            try {
-                & $Table[$stepName] | Out-Host
-                $outcome = 'passed'
-            } catch {
-                Write-Host "FAILED: $_`n$($_.ScriptStackTrace)"
-                $outcome = 'FAILED'
-                $isBlocked = $Required -contains $stepName
-            }
-        }
-        [pscustomobject] @{ Step = $stepName; Result = $outcome; Seconds = [int] $stepClock.Elapsed.TotalSeconds }
+        $stepFailures = New-Object Collections.Generic.List[string]
+        try { & $Table[$outcome.Step] | Out-Host } catch { Add-StepFailure $_ }
+        $outcome.Result = if ($stepFailures.Count) { 'FAILED' } else { 'passed' }
+        $outcome.Seconds, $outcome.Failure = [int] $stepClock.Elapsed.TotalSeconds, ($stepFailures -join "`n")
+        [IO.File]::WriteAllText((Join-Path $Results 'steps.json'), (ConvertTo-Json $outcomes))
+        if ($stepFailures.Count -eq 0) { continue }
+        try { & $Reset | Out-Host } catch { Write-Host "Cleaning up after the step failed too: $_" }
+        if ($Required -contains $outcome.Step) { break }
     }
-    $outcomes | Format-Table | Out-Host
+    $outcomes | Format-Table Step, Result, Seconds | Out-Host
     @($outcomes | Where-Object Result -ne 'passed').Count
 }

@@ -51,6 +51,34 @@ function Start-Drive {
 # Returns when all volumes are unmounted.
 function Stop-Drive { Invoke-ScoutFs setup --stop-service }
 
+# Ends the nodes that a failed step has left. A hung S: or an occupied T: would fail the following steps too.
+function Reset-Nodes {
+    try { Stop-Drive } finally { Get-Process scoutfsd -ErrorAction Ignore | Stop-Process -Force }
+}
+
+# The reasons why Defender would not scan a file that an application opens.
+function Get-DefenderGap {
+    $status, $preference = (Get-MpComputerStatus), (Get-MpPreference)
+    if ($status.AMRunningMode -ne 'Normal') { "its mode is '$($status.AMRunningMode)'" }
+    foreach ($name in 'RealTimeProtectionEnabled', 'OnAccessProtectionEnabled') {
+        if (-not $status.$name) { "$name is false" }
+    }
+    foreach ($path in $preference.ExclusionPath) { "it excludes $path" }
+}
+
+# Runner images turn real-time scanning off, exclude whole drives, and may force the passive mode.
+function Enable-Defender([int] $Seconds = 120) {
+    $policy = 'HKLM:\SOFTWARE\Policies\Microsoft\Windows Advanced Threat Protection'
+    if (Test-Path $policy) { Set-ItemProperty $policy ForceDefenderPassiveMode 0 -Type DWord }
+    foreach ($path in (Get-MpPreference).ExclusionPath) { Remove-MpPreference -ExclusionPath $path }
+    Set-MpPreference -DisableRealtimeMonitoring $false -DisableBehaviorMonitoring $false -DisableIOAVProtection $false
+    try {
+        Wait-Until 'Defender scans files' $Seconds { -not (Get-DefenderGap) }
+    } catch {
+        throw "Defender does not scan files: $((Get-DefenderGap) -join '; '). Correct that, or use -Skip defender."
+    }
+}
+
 function Assert-Consistent([string[]] $Devices) {
     Stop-Drive
     Invoke-ScoutFs check $Devices[0] $Devices[1]
@@ -166,7 +194,8 @@ function Test-TwoNodes([string] $Folder, [string] $Address, [string[]] $MountPoi
         $first, $second = foreach ($point in $MountPoints) { $point + [IO.Path]::DirectorySeparatorChar }
         New-TestTree "${first}tree"
         Assert-SameTree $Tree "${second}tree"
-        Invoke-ScoutFs selftest $first $second --no-speed
+        $run = Split-Path $Folder -Leaf
+        Invoke-SelfTest $run $first $second --no-speed
     } finally {
         foreach ($point in $mounted) { Invoke-ScoutFs umount $point --force }
     }

@@ -1,7 +1,13 @@
-# The steps of Test-Windows.ps1, in order. Each step after "guide" brings the service into the state that it needs, so
+# The steps of Test-Windows.ps1, in order. Each step after "drive" brings the service into the state that it needs, so
 # that one failure does not hide the others. $State.Devices names the disks of the volume on S:.
 
 $Steps = [ordered] @{}
+
+# The only step whose failure ends the run.
+$RequiredStep = 'drive'
+
+# Servers have real-time scanning on, and it opens files behind applications.
+$Steps['defender'] = { Enable-Defender }
 
 # docs/tutorials/first-volume-windows.md as written, on two virtual disks.
 $Steps['guide'] = {
@@ -20,16 +26,37 @@ $Steps['guide'] = {
         'naa.600a0b80001111bb' = $State.Devices[1]
         '10.0.0.1' = Get-OwnAddress
     }
+}
+
+# The self-test must also pass on NTFS: otherwise it does not test what Windows applications expect.
+$Steps['selftest-ntfs'] = { Invoke-SelfTest ntfs $Work }
+
+# If the guide got no drive from the virtual disks, the other steps get one from image files.
+$Steps['drive'] = {
+    try {
+        Start-Drive
+    } catch {
+        Write-Host "Using image files, because the volume of the guide does not mount: $_"
+        Reset-Nodes
+        $meta, $data = $State.Devices = (Join-Path $Work 'meta.img'), (Join-Path $Work 'data.img')
+        Invoke-ScoutFs mkfs --create '16G' -A -Q '0,127.0.0.1,5000' $meta $data
+        $json = ConvertTo-Json @{ volumes = @{ archive = @{ meta = $meta; data = $data; mountPoint = 'S:' } } } -Depth 3
+        [IO.File]::WriteAllText((Join-Path $ConfigurationFolder 'scoutfs.json'), $json)
+        Start-Drive
+    }
+}
+
+$Steps['copy'] = {
+    Start-Drive
     Copy-Item -LiteralPath $Tree S:\tree -Recurse
     Assert-SameTree $Tree S:\tree
 }
 
-# The self-test must also pass on NTFS: otherwise it does not test what Windows applications expect.
 $Steps['selftest'] = {
     Start-Drive
-    Invoke-ScoutFs selftest $Work --json | Set-Content "$Results\selftest-ntfs.json" -Encoding UTF8
-    Invoke-ScoutFs selftest S:\ --json --allow-disk-full |
-        Set-Content "$Results\selftest-scoutfs.json" -Encoding UTF8
+    Invoke-SelfTest scoutfs S:\ --allow-disk-full
+    $null = Invoke-Program fltmc.exe instances -OutputFile (Join-Path $Results 'filters.txt')
+    Assert-Checked scoutfs 'recall', 'smb'
 }
 
 $Steps['preshutdown'] = {
@@ -135,6 +162,7 @@ $Steps['kill'] = {
 }
 
 $Steps['disk-returns'] = {
+    Assert-That ($State.Devices[0] -notlike '*.img') 'S: is not on the virtual disks; see the step "guide".'
     Start-Drive
     Test-FaultUnderWrites S:\disk-returns {
         $null = Dismount-DiskImage -ImagePath $Disks[1]
@@ -316,7 +344,7 @@ $Steps['iscsi'] = {
         [IO.File]::WriteAllText($file, (ConvertTo-Json @{ volumes = @{ iscsi = $volume } } -Depth 3))
         Start-Drive
         Assert-Reserved $meta $data $true
-        Invoke-ScoutFs selftest S:\ --no-speed
+        Invoke-SelfTest iscsi S:\ --no-speed
         Stop-Drive
         Assert-Reserved $meta $data $false
         Start-Drive

@@ -3,9 +3,9 @@
 Installs ScoutFS on a disposable Windows machine and tests it there: see docs/internals/testing/windows.md.
 
 .DESCRIPTION
-Installs WinFsp and the iSCSI target, changes the SAN policy and the firewall, creates local users and shares, and uses
-the drives S: to V:. It formats only virtual disks and image files that it creates. Logs and results go to
-artifacts\windows. Exit code 0: all steps passed.
+Installs WinFsp and the iSCSI target, changes the SAN policy, the firewall and Defender's settings, creates local users
+and shares, and uses the drives S: to V:. It formats only virtual disks and image files that it creates. Logs and
+results go to artifacts\windows. Exit code 0: all steps passed.
 
 .EXAMPLE
 powershell -ExecutionPolicy Bypass -File .ci\windows\Test-Windows.ps1 -DisposableMachine
@@ -35,7 +35,8 @@ $ProgressPreference = 'SilentlyContinue'
 
 $skipped = @($Skip -split ',' -ne '')
 foreach ($name in $skipped) {
-    Assert-That ($Steps.Contains($name) -and $name -ne 'guide') "Cannot skip '$name'. Steps: $($Steps.Keys)."
+    $isOptional = $Steps.Contains($name) -and $name -notin 'guide', $RequiredStep, 'copy'
+    Assert-That $isOptional "Cannot skip '$name'. Steps: $($Steps.Keys)."
 }
 Assert-That $DisposableMachine 'This test changes the machine permanently. Confirm with -DisposableMachine.'
 Assert-Equal $PSVersionTable.PSEdition 'Desktop' 'The edition of PowerShell (use powershell.exe)'
@@ -66,7 +67,7 @@ try {
     # Users can write to new folders in C:\, and elevated nodes refuse certificates from such a folder.
     Invoke-Program icacls.exe $Work, '/inheritance:r', '/grant', "*${Administrators}:(OI)(CI)F",
         "*${LocalSystem}:(OI)(CI)F"
-    $failures = Invoke-Steps $Steps @($Steps.Keys | Where-Object { $_ -notin $skipped }) 'guide'
+    $failures = Invoke-Steps $Steps @($Steps.Keys | Where-Object { $_ -notin $skipped }) $RequiredStep { Reset-Nodes }
     if ($skipped) { Write-Host "Skipped: $skipped" }
 } finally {
     Pop-Location

@@ -130,20 +130,16 @@ jobs:
       matrix:
         include:
           - { os: windows-2025, package: wix, winfsp: '2.2', sector: 512, skip: '' }
-          # WinFsp's suite is that of 2.2, and tests fixes that 2.1 lacks.
-          - { os: windows-2022, package: wixl, winfsp: '2.1', sector: 4096, skip: winfsp-tests }
+          # WinFsp's suite is that of 2.2, and tests fixes that 2.1 lacks. Only one host runs Defender, to show its effect.
+          - { os: windows-2022, package: wixl, winfsp: '2.1', sector: 4096, skip: 'winfsp-tests,defender' }
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 120
+    timeout-minutes: 240
     steps:
       - uses: actions/checkout@v5
       - uses: actions/download-artifact@v5
         with:
           name: package-${{ matrix.package }}
           path: artifacts/msi
-      # Runner images turn real-time scanning off. Servers have it on, and it opens files behind applications.
-      - run: Set-MpPreference -DisableRealtimeMonitoring $false
-        if: matrix.os == 'windows-2025'
-        shell: powershell
       - shell: powershell
         run: >
           .ci\windows\Test-Windows.ps1 -DisposableMachine

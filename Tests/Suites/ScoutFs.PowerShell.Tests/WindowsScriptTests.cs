@@ -28,6 +28,7 @@ internal sealed class WindowsScriptTests
         New-NetFirewallRule New-SmbShare New-VHD Remove-IscsiServerTarget Remove-IscsiVirtualDisk Remove-NetFirewallRule
         Restart-Service Set-Disk Set-MPIOSetting Set-StorageSetting Start-Service Stop-Service
         Add-LocalGroupMember Grant-SmbShareAccess New-LocalUser Remove-LocalUser Remove-SmbShare
+        Get-MpComputerStatus Get-MpPreference Remove-MpPreference Set-MpPreference
         """;
 
     private Shell _shell = null!;
@@ -81,7 +82,7 @@ internal sealed class WindowsScriptTests
     public void Commands_All_ExistWithTheirParameters()
     {
         // CheckInstallFolder.ps1 defines Test-Open; -DeleteKey and -Type come from providers of Windows.
-        string[] wrappers = ["Invoke-ScoutFs", "Start-ScoutFs", "Invoke-Archiver"];
+        string[] wrappers = ["Invoke-ScoutFs", "Start-ScoutFs", "Invoke-Archiver", "Invoke-SelfTest"];
         string[] others = [.. WindowsCommands.Split(), .. wrappers, "dotnet", "scoutfs", "Test-Open"];
         _shell.Set("calls", Calls().Where(call => !others.Contains(call.GetCommandName())).ToArray());
         var faults = _shell.Run("""
@@ -102,6 +103,7 @@ internal sealed class WindowsScriptTests
         [
             .. LinesOf("scoutfs"), .. LinesOf("Invoke-ScoutFs"),
             .. LinesOf("Start-ScoutFs").Select(line => line[1..]),
+            .. LinesOf("Invoke-SelfTest").Select(line => line[1..].Prepend("selftest").ToArray()),
         ];
         Assert.That(lines, Has.Length.GreaterThan(20));
         foreach (string[] line in lines)
@@ -244,11 +246,82 @@ internal sealed class WindowsScriptTests
     public void Steps_Failing_AreCounted(string arguments, string expected)
     {
         var result = _shell.Run($$"""
+            $Results = $here
             $ran = @{ Count = 0 }
             $table = @{ good = { $ran['Count']++; 'output' }; bad = { Get-Item $here/missing } }
             "$(Invoke-Steps $table {{arguments}}) $($ran['Count'])"
             """);
         Assert.That(result.Single().BaseObject, Is.EqualTo(expected));
+    }
+
+    [TestCase("", "passed passed passed passed passed", "")]
+    [TestCase("guide", "FAILED passed passed passed passed", "reset")]
+    [TestCase("ntfs", "passed FAILED passed passed passed", "reset")]
+    [TestCase("guide ntfs scoutfs", "FAILED FAILED passed FAILED passed", "reset reset reset")]
+    [TestCase("share", "passed passed passed FAILED passed", "reset")]
+    [TestCase("guide disks", "FAILED passed passed passed passed", "reset reset mkfs")]
+    [TestCase("guide disks images", "FAILED passed FAILED not run not run", "reset reset mkfs reset")]
+    public void Job_WithFaults_RunsEveryStepThatHasADrive(string faults, string expected, string actions)
+    {
+        // Stands for scoutfs and fltmc.exe. $4 is the self-test's report.
+        File.WriteAllText(Path.Combine(_folder, "program"), $$"""
+            #!/bin/sh
+            smb={{(faults == "share" ? "skipped" : "passed")}}
+            echo '{ "checks": [{ "name": "smb.a", "result": "'$smb'", "detail": "no share" },
+              { "name": "recall.a", "result": "skipped", "detail": "documented limit: b" }] }'
+            for fault in {{faults}}; do case $4 in *selftest-$fault.txt) exit 1 ;; esac; done
+            """);
+        _shell.Set("faults", faults.Split());
+        var seen = _shell.Run("""
+            & {
+                chmod +x $here/program
+                $Results = $Work = $ConfigurationFolder = $here
+                $State = @{ Actions = @() }
+                function Get-Command { @{ Path = "$here/program" } }
+                function Invoke-ScoutFs { $State.Actions += $args[0] }
+                function Reset-Nodes { $State.Actions += 'reset' }
+                function Start-Drive {
+                    Assert-That (((Test-Path $here/scoutfs.json) ? 'images' : 'disks') -notin $faults) 'no drive'
+                }
+                $table = [ordered] @{ guide = { Assert-That ('guide' -notin $faults) 'a check failed' } }
+                foreach ($key in $Steps.Keys -match '^(selftest|drive)') { $table[$key] = $Steps[$key] }
+                $table.last = { }
+                $null = Invoke-Steps $table @($table.Keys) $RequiredStep { Reset-Nodes; throw 'ignored' }
+                "$((Get-Content $here/steps.json | ConvertFrom-Json).Result)", "$($State.Actions)"
+            }
+            """);
+        Assert.That(seen.Select(line => line.BaseObject), Is.EqualTo(new[] { expected, actions }));
+        Assert.That(File.ReadAllText(Path.Combine(_folder, "selftest-ntfs.json")), Does.Contain("smb.a"));
+        Fails("$Results = $here; Assert-Checked ntfs cluster", "cluster: no such checks");
+    }
+
+    [TestCase("", null)]
+    [TestCase("function Set-ItemProperty { }", "its mode is 'Passive Mode'")]
+    [TestCase("function Set-MpPreference { }", "RealTimeProtectionEnabled is false")]
+    [TestCase("function Remove-MpPreference { }", @"it excludes C:\; it excludes D:\")]
+    public void Defender_IgnoringASetting_IsReported(string ignored, string? expected)
+    {
+        string script = $$"""
+            & {
+                $mp = @{ AMRunningMode = 'Passive Mode'; ExclusionPath = 'C:\', 'D:\' }
+                function Get-MpComputerStatus { $mp }
+                function Get-MpPreference { $mp }
+                function Test-Path { $true }
+                function Set-ItemProperty { $mp.AMRunningMode = 'Normal' }
+                function Remove-MpPreference($ExclusionPath) {
+                    $mp.ExclusionPath = $mp.ExclusionPath -ne $ExclusionPath
+                }
+                function Set-MpPreference($DisableRealtimeMonitoring) {
+                    $mp.RealTimeProtectionEnabled = $mp.OnAccessProtectionEnabled = -not $DisableRealtimeMonitoring
+                }
+                {{ignored}}
+                Enable-Defender 0
+            }
+            """;
+        if (expected is null)
+            _ = _shell.Run(script);
+        else
+            Fails(script, expected);
     }
 
     private static ScriptBlockAst Parse(string text)
