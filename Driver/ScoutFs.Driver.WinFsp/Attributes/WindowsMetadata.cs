@@ -1,5 +1,6 @@
 using System;
 using System.Threading;
+using ScoutFs.Driver.WinFsp.Security;
 
 namespace ScoutFs.Driver.WinFsp.Attributes;
 
@@ -50,6 +51,9 @@ internal sealed record WindowsMetadata(ulong Ino, uint Mode)
     /// <summary>The stored Windows security descriptor; null if there is none, or if a mode change has made it
     /// stale.</summary>
     public byte[]? NtDescriptor { get; init; }
+
+    /// <summary>The accounts of the stored descriptor; null unless it is stale.</summary>
+    public FormerAccounts? Former { get; init; }
 
     /// <summary>POSIX access ACL; empty if only the mode applies.</summary>
     public byte[] AccessAcl { get; init; } = [];

@@ -105,12 +105,14 @@ internal sealed class WindowsMetadataCache
         byte[] accessAcl = ValueOf(xattrs, PosixAcl.AccessName) ?? [];
         byte[] defaultAcl = ValueOf(xattrs, PosixAcl.DefaultName) ?? [];
         byte[]? dos = ValueOf(xattrs, DosAttributes.XattrName) ?? ValueOf(xattrs, DosAttributes.TrustedXattrName);
+        var verified = Verify(ValueOf(xattrs, NtAcl.XattrName), item, accessAcl, defaultAcl);
         var metadata = new WindowsMetadata(ino, item.Mode)
         {
             Version = item.Version,
             AccessAcl = accessAcl,
             DefaultAcl = defaultAcl,
-            NtDescriptor = Verify(ValueOf(xattrs, NtAcl.XattrName), item, accessAcl, defaultAcl),
+            NtDescriptor = verified?.Descriptor,
+            Former = verified?.Former,
             Dos = dos is not null && DosAttributes.TryRead(dos, out var attributes) ? attributes : null,
             ReparseData = ValueOf(
                 xattrs, InodeAccess.IsSymlink(item) ? ReparsePoint.LinkXattrName : ReparsePoint.XattrName),
@@ -143,7 +145,7 @@ internal sealed class WindowsMetadataCache
         return null;
     }
 
-    private byte[]? Verify(byte[]? ntAcl, in InodeItem item, byte[] accessAcl, byte[] defaultAcl)
+    private VerifiedDescriptor? Verify(byte[]? ntAcl, in InodeItem item, byte[] accessAcl, byte[] defaultAcl)
     {
         if (ntAcl is null)
             return null;
@@ -157,9 +159,12 @@ internal sealed class WindowsMetadataCache
             Volatile.Write(ref _lastVerified, last);
         }
 
-        return last.Descriptor;
+        return last;
     }
 
     private sealed record VerifiedDescriptor(
-        byte[] Value, (uint Uid, uint Gid, uint Mode) Owner, byte[] AccessAcl, byte[] DefaultAcl, byte[]? Descriptor);
+        byte[] Value, (uint Uid, uint Gid, uint Mode) Owner, byte[] AccessAcl, byte[] DefaultAcl, byte[]? Descriptor)
+    {
+        public FormerAccounts? Former { get; } = Descriptor is null ? NtAcl.ReadStale(Value) : null;
+    }
 }

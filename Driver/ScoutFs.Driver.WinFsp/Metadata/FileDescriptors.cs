@@ -108,47 +108,55 @@ internal sealed class FileDescriptors(
     }
 
     /// <summary>Returns the stored descriptor, or else one derived from the Linux permissions.</summary>
-    public byte[] DescriptorOf(in InodeItem item, WindowsMetadata metadata) =>
-        metadata.NtDescriptor ?? Synthesize(item, metadata.AccessAcl, metadata.DefaultAcl);
-
-    /// <summary>Derives a descriptor from Linux permissions.</summary>
-    /// <remarks>Linux ignores a symlink's permissions, and its target is immutable. On Windows, write access allows
-    /// retargeting it.</remarks>
-    public byte[] Synthesize(InodeItem item, ReadOnlySpan<byte> accessAcl, ReadOnlySpan<byte> defaultAcl)
+    public byte[] DescriptorOf(in InodeItem item, WindowsMetadata metadata)
     {
+        // Windows nodes store DOS attributes in every file that they create.
+        bool isOfAdministrators = item.Uid == IdMap.Administrators && metadata.Dos is not null;
+        var former = metadata.Former ?? (isOfAdministrators ? FormerAccounts.OfAdministrators : null);
+        return metadata.NtDescriptor ?? Synthesize(item, metadata.AccessAcl, metadata.DefaultAcl, former);
+    }
+
+    /// <summary>Whether the owner, mode and POSIX ACLs fully express a descriptor, so it need not be stored.</summary>
+    public bool IsImplied(in InodeItem item, byte[]? accessAcl, byte[]? defaultAcl, ReadOnlySpan<byte> descriptor) =>
+        item.Uid != IdMap.Administrators && descriptor.SequenceEqual(Synthesize(item, accessAcl, defaultAcl, null));
+
+    /// <summary>Builds the xattr of a descriptor; null if it need not be stored.</summary>
+    public byte[]? DescribeNew(in InodeItem item, byte[]? accessAcl, byte[]? defaultAcl, byte[] descriptor)
+    {
+        if (IsImplied(item, accessAcl, defaultAcl, descriptor))
+            return null;
+        _ = SecurityParts.TryRead(descriptor, out var parts);
+        return NtAcl.Write(parts, item, accessAcl, defaultAcl, FileTimes.Of(_fs.Now));
+    }
+
+    private byte[] Synthesize(
+        InodeItem item, ReadOnlySpan<byte> accessAcl, ReadOnlySpan<byte> defaultAcl, FormerAccounts? former)
+    {
+        // Linux ignores a symlink's permissions, and its target is immutable. On Windows, write access allows
+        // retargeting it.
         const uint writeOfOthers = 0x12;
         if (InodeAccess.IsSymlink(item))
             item.Mode = item.Mode & ~writeOfOthers;
         if (!accessAcl.IsEmpty || !defaultAcl.IsEmpty)
-            return PosixDescriptor.Make(item, accessAcl, defaultAcl, _ids);
+            return PosixDescriptor.Make(item, accessAcl, defaultAcl, _ids, former);
 
         // Most files of a volume have one of a few owners and modes.
-        var (uid, gid, mode) = (item.Uid.Value, item.Gid.Value, item.Mode.Value);
-        ref var slot = ref _descriptors[HashCode.Combine(uid, gid, mode) & (_descriptors.Length - 1)];
+        var key = (item.Uid.Value, item.Gid.Value, item.Mode.Value, former);
+        ref var slot = ref _descriptors[key.GetHashCode() & (_descriptors.Length - 1)];
         var known = Volatile.Read(ref slot);
         var directory = _ids.Directory;
-        if (known is null || known.Uid != uid || known.Gid != gid || known.Mode != mode || known.Directory != directory)
+        if (known is null || known.Key != key || known.Directory != directory)
         {
-            known = new KnownDescriptor(
-                uid, gid, mode, directory, PosixDescriptor.Make(item, default, default, _ids));
+            known = new KnownDescriptor(key, directory, PosixDescriptor.Make(item, default, default, _ids, former));
             Volatile.Write(ref slot, known);
         }
 
         return known.Descriptor;
     }
 
-    /// <summary>Builds the xattr of a descriptor; null if the owner, mode and POSIX ACLs fully express it.</summary>
-    public byte[]? DescribeNew(in InodeItem item, byte[]? accessAcl, byte[]? defaultAcl, byte[] descriptor)
-    {
-        if (descriptor.AsSpan().SequenceEqual(Synthesize(item, accessAcl, defaultAcl)))
-            return null;
-        _ = SecurityParts.TryRead(descriptor, out var parts);
-        return NtAcl.Write(parts, item, accessAcl, defaultAcl, FileTimes.Of(_fs.Now));
-    }
-
     /// <summary>The descriptor of all files with this owner, group and mode.</summary>
     private sealed record KnownDescriptor(
-        uint Uid, uint Gid, uint Mode, DirectoryIds Directory, byte[] Descriptor);
+        (uint Uid, uint Gid, uint Mode, FormerAccounts? Former) Key, DirectoryIds Directory, byte[] Descriptor);
 
     private NtStatus Merge(
         in InodeItem item,

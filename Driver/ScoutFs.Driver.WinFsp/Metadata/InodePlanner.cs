@@ -125,7 +125,7 @@ internal sealed class InodePlanner(IdMap ids, FileDescriptors security)
         var item = new InodeItem { Uid = wanted.Uid, Gid = inherited.Gid, Mode = inherited.Mode };
         byte[] accessAcl = isSymlink || linux.Mode is not null ? [] : rights.AccessAcl ?? [];
         byte[] defaultAcl = rights.DefaultAcl ?? [];
-        bool saysMore = !descriptor.SequenceEqual(_security.Synthesize(item, accessAcl, defaultAcl));
+        bool saysMore = !_security.IsImplied(item, accessAcl, defaultAcl, descriptor);
         known = new NewPermissions(descriptor.ToArray(), type, groupId, linux, directory)
         {
             Uid = wanted.Uid,

@@ -81,12 +81,12 @@ public sealed class DirectoryIds
         if (_sids.TryGetValue((id, isGroup), out byte[]? sid))
             return sid;
 
-        // Find the domain with the highest offset that does not exceed the ID.
-        var found = default((byte[] Sid, uint Offset));
+        // Find the domain with the highest offset that does not exceed the ID. An offset of two domains names neither.
+        var found = default((byte[]? Sid, uint Offset));
         foreach (var domain in _domains)
         {
             if (domain.Offset <= id && domain.Offset >= found.Offset)
-                found = domain;
+                found = (domain.Offset == found.Offset ? null : domain.Sid, domain.Offset);
         }
 
         return found.Sid is null ? null : Sid.WithNumber(found.Sid, id - found.Offset);

@@ -15,12 +15,18 @@ public readonly record struct IdMapEntry(string Sid, uint Id, bool IsGroup);
 /// The explicit table takes precedence, then the directory service. Other IDs are computed with Cygwin's scheme, so
 /// that tools agree: domain accounts start at 0x100000. A SID without an ID belongs to a local account, and only the
 /// stored security descriptor identifies it. An ID without a SID maps to S-1-22-1-uid or S-1-22-2-gid, as in Samba.
+/// <para>Well-known SIDs get IDs, but these IDs do not lead back to them, because Linux uses them for unrelated
+/// accounts: GID 4 is adm, and S-1-5-4 is every interactive user. The exceptions are UID 0, GID 544 and a file's
+/// <see cref="FormerAccounts"/>.</para>
 /// Thread-safe.
 /// </remarks>
 internal sealed class IdMap
 {
     /// <summary>The UID and GID used for unmapped SIDs.</summary>
     public const uint Nobody = 65534;
+
+    /// <summary>The UID and GID that Windows nodes store for Administrators.</summary>
+    public const uint Administrators = 544;
 
     private const uint DomainOffset = 0x100000;
 
@@ -56,11 +62,16 @@ internal sealed class IdMap
     }
 
     /// <summary>Returns the SID of a UID.</summary>
-    public byte[] SidOfUser(uint uid) => Find(uid, isGroup: false) ?? (uid == 0 ? Sid.LocalSystem : Compute(uid))
-        ?? Sid.Of(22, 1, uid);
+    /// <param name="uid">The UID.</param>
+    /// <param name="former">Accounts that Windows has stored in this place of the file.</param>
+    public byte[] SidOfUser(uint uid, ReadOnlySpan<byte[]> former = default) => Find(uid, isGroup: false)
+        ?? (uid == 0 ? Sid.LocalSystem : Compute(uid, former)) ?? Sid.Of(22, 1, uid);
 
     /// <summary>Returns the SID of a GID.</summary>
-    public byte[] SidOfGroup(uint gid) => Find(gid, isGroup: true) ?? Compute(gid) ?? Sid.Of(22, 2, gid);
+    /// <param name="gid">The GID.</param>
+    /// <param name="former">Accounts that Windows has stored in this place of the file.</param>
+    public byte[] SidOfGroup(uint gid, ReadOnlySpan<byte[]> former = default) => Find(gid, isGroup: true)
+        ?? (gid == Administrators ? Sid.Administrators : Compute(gid, former)) ?? Sid.Of(22, 2, gid);
 
     /// <summary>Returns the UID of a SID; null if it is unmapped.</summary>
     public uint? UserOf(ReadOnlySpan<byte> sid)
@@ -129,21 +140,17 @@ internal sealed class IdMap
         return _directory.IdOf(sid, isGroup);
     }
 
-    // Returns a SID only if Compute(sid) maps it back to the same ID.
-    private byte[]? Compute(uint id)
+    private byte[]? Compute(uint id, ReadOnlySpan<byte[]> former)
     {
-        byte[]? sid = id switch
+        if (id is >= DomainOffset and < uint.MaxValue && _domain.Length > 0)
+            return Sid.WithNumber(_domain, id - DomainOffset);
+        foreach (byte[] sid in former)
         {
-            0 => null,
-            < MaxWellKnown or OtherOrganization => Sid.Of(5, id),
-            < OtherOrganization => Sid.Of(5, Builtin, id),
-            >= DomainOffset when _domain.Length > 0 => Sid.WithNumber(_domain, id - DomainOffset),
-            >= 0x60000 and < 0x70000 => Sid.Of(16, id - 0x60000),
-            >= 0x10000 and < 0x11000 => Sid.Of((byte)((id >> 8) & 0xf), id & 0xff),
-            >= 0x1000 and < 0x10000 => Sid.Of(5, id >> 12, id & 0xfff),
-            _ => null,
-        };
-        return sid is not null && !sid.AsSpan().SequenceEqual(Sid.LocalSystem) && Compute(sid) == id ? sid : null;
+            if (Compute(sid) == id)
+                return sid;
+        }
+
+        return null;
     }
 
     private uint? Compute(ReadOnlySpan<byte> sid)

@@ -51,6 +51,13 @@ internal static class NtAcl
             : null;
     }
 
+    /// <summary>Extracts the accounts from a stale xattr value.</summary>
+    public static FormerAccounts ReadStale(ReadOnlySpan<byte> value) =>
+        value.Length > DescriptorOffset && value[0] == WrittenVersion
+        && SecurityParts.TryRead(value[DescriptorOffset..], out var parts, DescriptorOffset)
+            ? FormerAccounts.Of(parts)
+            : FormerAccounts.None;
+
     /// <summary>Builds the xattr value for a descriptor.</summary>
     /// <param name="descriptor">A valid descriptor.</param>
     /// <param name="item">The inode after the change.</param>

@@ -18,7 +18,6 @@ internal static class PosixDescriptor
 {
     private const uint Sticky = 0x200;
     private const uint SetGid = 0x400;
-    private const uint GroupPermissions = 0x38;
     private const uint WritePermission = 2;
 
     // Two entries per class, and the same again for the inheritable entries.
@@ -30,26 +29,33 @@ internal static class PosixDescriptor
     /// <param name="accessAcl">Its POSIX ACL; empty: none.</param>
     /// <param name="defaultAcl">Its default ACL; empty: none.</param>
     /// <param name="ids">The ID map.</param>
+    /// <param name="former">The accounts that Windows has stored in it; null: none.</param>
     public static byte[] Make(
-        in InodeItem item, ReadOnlySpan<byte> accessAcl, ReadOnlySpan<byte> defaultAcl, IdMap ids)
+        in InodeItem item,
+        ReadOnlySpan<byte> accessAcl,
+        ReadOnlySpan<byte> defaultAcl,
+        IdMap ids,
+        FormerAccounts? former = null)
     {
-        byte[] owner = ids.SidOfUser(item.Uid);
-        byte[] group = ids.SidOfGroup(item.Gid);
+        former ??= FormerAccounts.None;
+        byte[] owner = ids.SidOfUser(item.Uid, former.Owner);
+        byte[] group = ids.SidOfGroup(item.Gid, former.Group);
         bool isDirectory = InodeAccess.IsDirectory(item);
         int aclEntries = PosixAcl.EntriesOf(accessAcl).Length + PosixAcl.EntriesOf(defaultAcl).Length;
         byte[] buffer = new byte[FixedBytes + (aclEntries * BytesPerAclEntry)];
         var entries = new AclEntries.Builder(buffer);
         bool isSticky = (item.Mode & Sticky) != 0;
-        AddClasses(ref entries, item.Mode, accessAcl, isDirectory, isSticky, 0, owner, group, ids);
+        uint ofGroup = AddClasses(
+            ref entries, item.Mode, accessAcl, isDirectory, isSticky, 0, owner, group, ids, former);
         if (isDirectory)
         {
             const byte flags = AclEntry.InheritsAll | AclEntry.InheritOnly;
-            AddClasses(
+            _ = AddClasses(
                 ref entries, item.Mode & ~WritePermission, defaultAcl, isDirectory, isSticky, flags, Sid.CreatorOwner,
-                (item.Mode & SetGid) != 0 ? group : Sid.CreatorGroup, ids);
+                (item.Mode & SetGid) != 0 ? group : Sid.CreatorGroup, ids, former);
 
             // The root of a volume that an earlier release made on Windows has only this group and mode.
-            if (group.AsSpan().SequenceEqual(Sid.Administrators) && (item.Mode & GroupPermissions) == GroupPermissions)
+            if (group.AsSpan().SequenceEqual(Sid.Administrators) && ofGroup == 7)
                 entries.Add(AclEntry.Allow, AclEntry.InheritsAll, AccessRights.All, Sid.Administrators);
         }
 
@@ -64,7 +70,8 @@ internal static class PosixDescriptor
         }.ToArray();
     }
 
-    private static void AddClasses(
+    // Returns the effective permissions of the owning group.
+    private static uint AddClasses(
         ref AclEntries.Builder entries,
         uint mode,
         ReadOnlySpan<byte> acl,
@@ -73,7 +80,8 @@ internal static class PosixDescriptor
         byte flags,
         ReadOnlySpan<byte> owner,
         ReadOnlySpan<byte> group,
-        IdMap ids)
+        IdMap ids,
+        FormerAccounts former)
     {
         var named = PosixAcl.EntriesOf(acl);
         uint mask = 7;
@@ -111,40 +119,47 @@ internal static class PosixDescriptor
         }
 
         // A later entry gives SYSTEM full control. If SYSTEM is the owner, the owner permissions must still limit it.
-        uint ofLater = owner.SequenceEqual(Sid.LocalSystem) ? 7 : ofUsers | ofGroups | ofOthers;
+        var ofLater = owner.SequenceEqual(Sid.LocalSystem) ? DataRights(7) : Allowed(ofUsers | ofGroups | ofOthers);
         var ownerRights = RightsOf(ofOwner, isDirectory, mayDeleteChild: true) | AccessRights.Owners;
         entries.Add(AclEntry.Allow, flags, ownerRights, owner);
-        entries.Add(AclEntry.Deny, flags, Refused(ofLater, ofOwner), owner);
+        entries.Add(AclEntry.Deny, flags, ofLater & ~ownerRights, owner);
         foreach (ref readonly var entry in named)
         {
             if (entry.Tag != PosixAclEntry.TagUser)
                 continue;
-            byte[] sid = ids.SidOfUser(entry.Id);
-            entries.Add(AclEntry.Allow, flags, RightsOf(entry.Perm & mask, isDirectory, !isSticky), sid);
+            byte[] sid = ids.SidOfUser(entry.Id, former.NamedUsers);
+            entries.Add(AclEntry.Allow, flags, Allowed(entry.Perm & mask), sid);
             entries.Add(AclEntry.Deny, flags, Refused(ofGroups | ofOthers, entry.Perm & mask), sid);
         }
 
         // A member of several groups gets the union of their rights.
         uint allowed = group.SequenceEqual(Sid.CreatorGroup) ? ofGroup & ~WritePermission : ofGroup;
-        entries.Add(AclEntry.Allow, flags, RightsOf(allowed, isDirectory, !isSticky), group);
+        entries.Add(AclEntry.Allow, flags, Allowed(allowed), group);
         foreach (ref readonly var entry in named)
         {
             if (entry.Tag == PosixAclEntry.TagGroup)
-            {
-                entries.Add(
-                    AclEntry.Allow, flags, RightsOf(entry.Perm & mask, isDirectory, !isSticky),
-                    ids.SidOfGroup(entry.Id));
-            }
+                entries.Add(AclEntry.Allow, flags, Allowed(entry.Perm & mask), NamedGroup(entry.Id));
         }
 
         entries.Add(AclEntry.Deny, flags, Refused(ofOthers, ofGroup), group);
         foreach (ref readonly var entry in named)
         {
             if (entry.Tag == PosixAclEntry.TagGroup)
-                entries.Add(AclEntry.Deny, flags, Refused(ofOthers, entry.Perm & mask), ids.SidOfGroup(entry.Id));
+                entries.Add(AclEntry.Deny, flags, Refused(ofOthers, entry.Perm & mask), NamedGroup(entry.Id));
         }
 
-        entries.Add(AclEntry.Allow, flags, RightsOf(ofOthers, isDirectory, !isSticky), Sid.Everyone);
+        entries.Add(AclEntry.Allow, flags, Allowed(ofOthers), Sid.Everyone);
+        return ofGroup;
+
+        byte[] NamedGroup(uint gid) => ids.SidOfGroup(gid, former.NamedGroups);
+
+        AccessRights Refused(uint later, uint own) => Allowed(later) & ~Allowed(own);
+
+        // Linux changes a directory only for a caller that may also search it, which Windows does not check.
+        AccessRights Allowed(uint permissions) => RightsOf(
+            isDirectory && flags == 0 && (permissions & 1) == 0 ? permissions & ~WritePermission : permissions,
+            isDirectory,
+            mayDeleteChild: !isSticky);
     }
 
     private static AccessRights RightsOf(uint permissions, bool isDirectory, bool mayDeleteChild)
@@ -158,8 +173,6 @@ internal static class PosixDescriptor
             rights |= AccessRights.DeleteChild;
         return rights;
     }
-
-    private static AccessRights Refused(uint ofLater, uint own) => DataRights(ofLater & ~own);
 
     private static AccessRights DataRights(uint permissions) =>
         ((permissions & 4) != 0 ? AccessRights.ReadData : 0)

@@ -74,6 +74,9 @@ internal static class Sid
     public static bool IsInDomain(ReadOnlySpan<byte> sid, ReadOnlySpan<byte> domain) => !domain.IsEmpty
         && CountOf(sid) == CountOf(domain) + 1 && sid[2..].StartsWith(domain[2..]);
 
+    /// <summary>Whether a SID, which may be empty, is "S-1-5-21-a-b-c-RID": an account of a domain or host.</summary>
+    public static bool IsAccount(ReadOnlySpan<byte> sid) => sid is [1, 5, 0, 0, 0, 0, 0, 5, 21, 0, 0, 0, ..];
+
     /// <summary>Appends a RID to a domain SID.</summary>
     public static byte[] WithNumber(ReadOnlySpan<byte> domain, uint number)
     {

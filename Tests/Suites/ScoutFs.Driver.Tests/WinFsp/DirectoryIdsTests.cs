@@ -40,6 +40,13 @@ internal sealed class DirectoryIdsTests
     }
 
     [Test]
+    public void Id_OfTwoTrustedDomains_BelongsToNeither()
+    {
+        var ids = new DirectoryIds([], [new("S-1-5-21-4-4-4", 0), new("S-1-5-21-5-5-5", 0)]);
+        Assert.That(ids.SidOf(0xfe500000U + 513, isGroup: true), Is.Null);
+    }
+
+    [Test]
     public void Identifier_AsDirectoriesStoreIt_IsRead()
     {
         byte[] sid = Sid.Parse(Domain);

@@ -1,3 +1,4 @@
+using System.Linq;
 using NUnit.Framework;
 using ScoutFs.Driver.WinFsp.Security;
 
@@ -10,8 +11,8 @@ internal sealed class IdMapTests
     private readonly IdMap _ids = new([new IdMapEntry("S-1-5-21-7-7-7-1001", 5000, false)], Domain);
 
     [TestCase(0U, "S-1-5-18")]
-    [TestCase(544U, "S-1-5-32-544")]
-    [TestCase(1000U, "S-1-5-1000")]
+    [TestCase(544U, "S-1-22-1-544")]
+    [TestCase(1000U, "S-1-22-1-1000")]
     [TestCase(0x100000U + 1104, "S-1-5-21-10-20-30-1104")]
     [TestCase(5000U, "S-1-5-21-7-7-7-1001")]
     [TestCase(1001U, "S-1-22-1-1001")]
@@ -24,8 +25,9 @@ internal sealed class IdMapTests
     }
 
     [TestCase(0U, "S-1-22-2-0")]
+    [TestCase(544U, "S-1-5-32-544")]
     [TestCase(0x100000U + 513, "S-1-5-21-10-20-30-513")]
-    [TestCase(5000U, "S-1-5-1-904", Description = "the table has the user alone")]
+    [TestCase(5000U, "S-1-22-2-5000", Description = "the table has the user alone")]
     public void Group_OfTheVolume_HasAnIdentifierAndComesBack(uint gid, string text)
     {
         byte[] sid = _ids.SidOfGroup(gid);
@@ -42,6 +44,20 @@ internal sealed class IdMapTests
             Assert.That(_ids.GroupOf(_ids.SidOfGroup(id)), Is.EqualTo(id));
         }
     }
+
+    [Test]
+    public void Id_BelowTheDomain_IsNoWindowsAccount()
+    {
+        var ids = new IdMap([], Domain);
+        var all = Enumerable.Range(0, 0x100000);
+        Assert.That(all.Where(id => Sid.AuthorityOf(ids.SidOfUser((uint)id)) != 22), Is.EqualTo([0]));
+        Assert.That(all.Where(id => Sid.AuthorityOf(ids.SidOfGroup((uint)id)) != 22), Is.EqualTo([544]));
+    }
+
+    [TestCase("S-1-5-1000", ExpectedResult = 1000U)]
+    [TestCase("S-1-5-1-904", ExpectedResult = 5000U)]
+    [TestCase("S-1-5-32-544", ExpectedResult = 544U)]
+    public uint? Sid_ThatAnEarlierReleaseStored_KeepsItsId(string sid) => _ids.UserOf(Sid.Parse(sid));
 
     [Test]
     public void Identifier_OfAnotherMachine_HasNoId()

@@ -22,7 +22,10 @@ internal sealed class PosixDescriptorTests
                 var item = new InodeItem { Mode = type | permissions, Uid = uid, Gid = 544 };
                 Assert.That(
                     SecurityParts.TryRead(PosixDescriptor.Make(item, default, default, _ids), out var parts), Is.True);
-                Assert.That(PosixRights.Of(parts, _ids), Is.EqualTo(new PosixRights(uid, 544, permissions)));
+
+                // The group and others cannot write to a directory that they may not search.
+                uint idle = type == FileMode.Directory ? (~permissions & 9) << 1 : 0;
+                Assert.That(PosixRights.Of(parts, _ids), Is.EqualTo(new PosixRights(uid, 544, permissions & ~idle)));
             }
         }
     }

@@ -19,8 +19,8 @@ internal sealed class LinuxFileTests : DriveFixture
     [Test]
     public async Task File_ThatNobodyMayWrite_IsDeletedOnceItIsNotReadOnly()
     {
-        const uint administrators = 544;
-        _ = await CreateAsync("object", mode: FileMode.Regular | 0x124, uid: administrators);
+        Kernel.Caller = Kernel.Caller with { User = new("S-1-22-1-1001") };
+        _ = await CreateAsync("object", mode: FileMode.Regular | 0x124, uid: 1001);
         Assert.That(Stat(@"X:\object").Attributes, Is.EqualTo(ReadOnly | Archive));
         Assert.That(Calls.DeleteFile(@"X:\object"), Is.EqualTo(AccessDenied));
         Expect(Calls.SetFileAttributes(@"X:\object", Archive));

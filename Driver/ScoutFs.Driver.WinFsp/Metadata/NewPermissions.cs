@@ -1,7 +1,8 @@
 using System;
 using ScoutFs.Driver.WinFsp.Attributes;
+using ScoutFs.Driver.WinFsp.Security;
 
-namespace ScoutFs.Driver.WinFsp.Security;
+namespace ScoutFs.Driver.WinFsp.Metadata;
 
 /// <summary>The owner, mode and xattrs that a security descriptor gives a new file. Cached, because files that are
 /// created together usually share a descriptor.</summary>
