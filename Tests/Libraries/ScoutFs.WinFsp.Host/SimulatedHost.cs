@@ -1,5 +1,6 @@
 using System;
 using Fsp;
+using ScoutFs.WinFsp.Host.Installed;
 using ScoutFs.WinFsp.Host.Kernel;
 using ScoutFs.WinFsp.Host.Security;
 using ScoutFs.WinFsp.Host.Wrapper;
@@ -58,7 +59,22 @@ public static class SimulatedHost
     public static void DisableCache() => Dispatcher.DisablesCache = true;
 
     /// <summary>Stands for a look at the share mode of a request to open. To be called by Open and CreateEx.</summary>
-    public static System.IO.FileShare GetShareMode() => (System.IO.FileShare)CreateDispatch.CurrentShare;
+    public static System.IO.FileShare GetShareMode() => (System.IO.FileShare)(CreateDispatch.Current?.Share ?? 0);
+
+    /// <summary>The access that this thread's open asks for, including MAXIMUM_ALLOWED.</summary>
+    public static uint GetDesiredAccess() => CreateDispatch.Current?.Access ?? 0;
+
+    /// <summary>Whether this thread's open is for the directory of a rename's target.</summary>
+    public static bool OpensTargetDirectory() => CreateDispatch.Current?.WantsDirectoryOfTarget == true;
+
+    /// <inheritdoc cref="InstalledLibrary.GetExport"/>
+    public static IntPtr GetExport(string name) => InstalledLibrary.GetExport(name);
+
+    /// <summary>The kernel's name of a mounted volume, "\Device\Volume{GUID}".</summary>
+    public static string DeviceNameOf(FileSystemHost host) => VolumeOf(host).Devices.Own;
+
+    /// <summary>Fails every open that a mounted volume reparses to another one, with STATUS_ACCESS_DENIED.</summary>
+    public static void RefuseOtherVolumes(FileSystemHost host) => VolumeOf(host).Devices.RefusesOtherVolumes = true;
 
     /// <summary>Stands for a look at the flags of a rename request. To be called by Rename.</summary>
     public static bool IsPosixRename() => (Renamer.CurrentFlags & Renamer.PosixFlag) != 0;

@@ -11,6 +11,7 @@ using ScoutFs.WinFsp.Host;
 using ScoutFs.WinFsp.Host.Calls;
 using ScoutFs.WinFsp.Host.Kernel;
 using ScoutFs.WinFsp.Host.Security;
+using ScoutFs.WinFsp.Host.Wrapper;
 using ScoutFs.WinFsp.Sample;
 using static Fsp.FileSystemBase;
 
@@ -118,6 +119,80 @@ public sealed class SimulatedHostTests
         int before = _calls.StrayAnswers + _calls.LateWrites;
         _files.NtResult(late, STATUS_SUCCESS, 4);
         Assert.That((before, _calls.StrayAnswers, _calls.LateWrites), Is.EqualTo((0, 1, 1)));
+    }
+
+    [Test]
+    public async Task BatchOplock_DuringItsBreak_BlocksTheOpenAndAllRenames([Values] bool closes)
+    {
+        _calls.Create(Names[1], new CreateParameters { Access = Rights.All }, out NtFile? other);
+        _calls.Create(Names[0], new CreateParameters { Options = 0, Share = 0 }, out NtFile? holder);
+        Assert.That(_calls.RequestOplock(holder!, OplockLevel.Batch).Status, Is.EqualTo(STATUS_PENDING));
+        _calls.QueryFullAttributes(Names[0], new byte[56]);
+        Assert.That(holder!.Oplock, Is.EqualTo(OplockLevel.Batch));
+        int status = -1;
+        Task opening = _calls.Activity.Start(() => status = _calls.Create(Names[0], new(), out _).Status);
+        _calls.Activity.WaitUntilSettled();
+        Task renaming = _calls.Activity.Start(() => _calls.Rename(other!, "new"));
+        _calls.Activity.WaitUntilSettled();
+        Assert.That((holder.Oplock, status, renaming.IsCompleted), Is.EqualTo((OplockLevel.Level2, -1, false)));
+        _ = closes ? _calls.Close(holder) : _calls.AcknowledgeOplockBreak(holder);
+        await Task.WhenAll(opening, renaming);
+        Assert.That(status, Is.EqualTo(closes ? STATUS_SUCCESS : STATUS_SHARING_VIOLATION));
+    }
+
+    [Test]
+    public void Level2Oplock_BesideAWriter_LastsUntilItsChange([Values("write", "size", "lock")] string change)
+    {
+        _calls.Create(Names[0], new CreateParameters { Options = 0 }, out NtFile? holder);
+        _calls.RequestOplock(holder!, OplockLevel.Level2);
+        _calls.Create(Names[0], new CreateParameters { Access = Rights.All, Options = 0 }, out NtFile? writer);
+        Assert.That(_calls.RequestOplock(writer!, OplockLevel.Batch).IsSuccess, Is.False);
+        Assert.That(holder!.Oplock, Is.EqualTo(OplockLevel.Level2));
+        _ = change switch
+        {
+            "write" => _calls.Write(writer!, 0, [1]),
+            "size" => _calls.SetEndOfFile(writer!, 1),
+            _ => _calls.Lock(writer!, 0, 1, isExclusive: false),
+        };
+        Assert.That(holder.Oplock, Is.EqualTo(OplockLevel.None));
+    }
+
+    [Test]
+    public async Task Query_BehindAPendingRead_SpinsAndLetsReadsPass()
+    {
+        _files.Deviations.Add(new Deviation { Callback = "Read", AnswersLater = true });
+        _calls.Create(Names[0], new CreateParameters { Options = 0 }, out NtFile? file);
+        var reading = _calls.ReadOverlappedAsync(file!, 0, 4);
+        Task querying = _calls.Activity.Start(() => _calls.QueryInformation(file!, 5, new byte[24]));
+        _calls.Activity.WaitUntilSettled();
+        Assert.That((await _calls.ReadOverlappedAsync(file!, 1, 2)).Bytes, Is.EqualTo("12"u8.ToArray()));
+        Assert.That(_calls.SpinningRequests, Is.EqualTo(1));
+        _files.NtResult(_files.LateAnswers.Single(), STATUS_SUCCESS, 4);
+        await Task.WhenAll(reading, querying);
+        Assert.That(_calls.SpinningRequests, Is.Zero);
+    }
+
+    [TestCase(STATUS_REPARSE, ExpectedResult = STATUS_SUCCESS)]
+    [TestCase(STATUS_FILE_IS_OFFLINE, ExpectedResult = STATUS_FILE_IS_OFFLINE)]
+    [TestCase(null, ExpectedResult = STATUS_CANCELLED)]
+    public async Task<int> Open_ThatWaitsOnASecondVolume_BlocksNoRename(int? answer)
+    {
+        int status = -1;
+        Task opening;
+        using (var second = new SecondVolume())
+        {
+            _calls.Create(Names[2], new() { Access = Rights.All, Disposition = Disposition.Create }, out NtFile? link);
+            byte[] target = ReparseBuffer.MakeLink(second.DeviceName + @"\token", isRelative: false);
+            Assert.That(_calls.FsControl(link!, NtCalls.SetReparsePoint, target, []).Status, Is.Zero);
+            opening = _calls.Activity.Start(() => status = _calls.Create(Names[2], new(), out _).Status);
+            _calls.Activity.WaitUntilSettled();
+            Assert.That((_calls.Rename(link!, "new").Status, second.Path, status), Is.EqualTo((0, @"\token", -1)));
+            if (answer is not null)
+                second.Answer(answer.Value, SimulatedHost.DeviceNameOf(_host) + @"\a.txt");
+        }
+
+        await opening;
+        return status;
     }
 
     [Test]

@@ -1,4 +1,5 @@
 using System;
+using System.Threading.Tasks;
 using ScoutFs.WinFsp.Host.Kernel;
 using ScoutFs.WinFsp.Host.Security;
 using static Fsp.FileSystemBase;
@@ -24,6 +25,13 @@ public sealed partial class NtCalls
         if (status >= 0)
             open.Position = at + bytesRead;
         return new IoResult(status, bytesRead);
+    }
+
+    /// <summary>An overlapped NtReadFile, uncached and without checks. No thread waits for its data.</summary>
+    public Task<(int Status, byte[] Bytes)> ReadOverlappedAsync(NtFile file, long offset, int length)
+    {
+        using var call = Activity.Enter();
+        return _volume.Data.ReadAsync(file.File!, offset, (uint)length);
     }
 
     /// <summary>NtWriteFile.</summary>
@@ -89,6 +97,7 @@ public sealed partial class NtCalls
         using var call = Activity.Enter();
         if (file.File is not { } open)
             return new IoResult(STATUS_INVALID_PARAMETER);
+        open.Node.Oplocks.BreakLevel2();
         bool isGranted = open.Node.Ranges.TryAdd(open, offset, length, isExclusive);
         return new IoResult(isGranted ? STATUS_SUCCESS : STATUS_LOCK_NOT_GRANTED);
     }

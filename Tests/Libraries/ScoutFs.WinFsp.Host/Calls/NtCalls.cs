@@ -14,8 +14,6 @@ namespace ScoutFs.WinFsp.Host.Calls;
 /// </summary>
 public sealed partial class NtCalls
 {
-    private const string DevicePrefix = @"\??\";
-
     private readonly SimulatedVolume _volume;
 
     /// <param name="host">A host that is mounted, or about to be.</param>
@@ -31,6 +29,9 @@ public sealed partial class NtCalls
     /// <summary>Tells when nothing goes on in the volume.</summary>
     public CallActivity Activity => _volume.Activity;
 
+    /// <summary>Lets a test pause the calls of all programs on the volume.</summary>
+    public Preemptions Preemptions => _volume.Preemptions;
+
     /// <summary>
     /// Answers of the file system that met no request, since they were given twice, say. On Windows they may end
     /// somebody else's: there should be none.
@@ -39,6 +40,10 @@ public sealed partial class NtCalls
 
     /// <summary>Buffers that the file system wrote to after it had answered: there should be none.</summary>
     public int LateWrites => _volume.ReturnedBuffers.CountChanged();
+
+    /// <summary>The requests for which the driver is retrying a file's lock. On Windows they keep a processor busy.
+    /// </summary>
+    public int SpinningRequests => _volume.SpinningRequests;
 
     /// <summary>How often the file system has called NotifyBegin.</summary>
     public int NotifySessions => _volume.NotifySessions;
@@ -124,11 +129,7 @@ public sealed partial class NtCalls
             return STATUS_SUCCESS;
         }
 
-        string device = DevicePrefix + _volume.Device;
-        if (!_volume.IsMounted || !name.StartsWith(device, StringComparison.OrdinalIgnoreCase))
-            return STATUS_OBJECT_NAME_NOT_FOUND;
-        path = name[device.Length..];
-        return STATUS_SUCCESS;
+        return _volume.Devices.FindPath(name, out path);
     }
 
     /// <summary>Opens a path, and again wherever its links lead.</summary>
@@ -171,7 +172,7 @@ public sealed partial class NtCalls
             };
             if (target is null)
                 return STATUS_IO_REPARSE_TAG_NOT_HANDLED;
-            if (!isRelative && (status = FindPath(target, null, out target)) < 0)
+            if (!isRelative && (status = _volume.Devices.Follow(request, ref target, ref links)) < 0)
                 return status;
             request = request with { Path = target, JoinPath = null };
         }

@@ -19,6 +19,9 @@ public sealed class NtFile
     /// <summary>Transfers must be aligned to sectors.</summary>
     public bool IsUnbuffered { get; }
 
+    /// <summary>Its oplock. A break lowers it at once, before the acknowledgement.</summary>
+    public OplockLevel Oplock => File?.Oplock ?? OplockLevel.None;
+
     /// <summary>Null for the volume itself.</summary>
     internal OpenFile? File { get; }
 }

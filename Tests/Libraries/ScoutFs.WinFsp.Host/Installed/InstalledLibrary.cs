@@ -2,7 +2,6 @@ using System;
 using System.Collections.Concurrent;
 using System.IO;
 using System.Runtime.InteropServices;
-using System.Threading;
 using ScoutFs.WinFsp.Host.Kernel;
 using static Fsp.FileSystemBase;
 
@@ -14,20 +13,16 @@ namespace ScoutFs.WinFsp.Host.Installed;
 internal static unsafe class InstalledLibrary
 {
     private const string FileName = "winfsp-x64.dll";
-    private const int CreationKind = 1;
+    private const int DeviceNameAt = 16;
 
-    // As much as the file system's own handler may look at: the heads of request and response, as WinFsp has them.
-    private const int RequestLength = 88;
-    private const int ResponseLength = 128;
-    private const int OptionsAt = 16;
-    private const int ShareAt = 56;
+    // Of a request to set information.
     private const int ClassAt = 32;
     private const int RenameFlagsAt = 56;
     private const int RenameExClass = 65;
 
     private static readonly ConcurrentDictionary<IntPtr, SimulatedVolume> Volumes = [];
     private static readonly Lazy<bool> IsConnected = new(Connect);
-    private static int _lastHandle;
+    private static readonly ConcurrentDictionary<IntPtr, BareVolume> BareVolumes = [];
 
     /// <summary>What the library itself does for the request that this thread handles.</summary>
     [ThreadStatic]
@@ -42,10 +37,26 @@ internal static unsafe class InstalledLibrary
     {
         if (!IsConnected.Value)
             return 0;
-        IntPtr handle = Interlocked.Increment(ref _lastHandle);
+        IntPtr handle = NewHandle(volume.Devices.Own);
         Volumes[handle] = volume;
         return handle;
     }
+
+    /// <summary>Returns the address of a function of WinFsp's native library.</summary>
+    public static IntPtr GetExport(string name) => name switch
+    {
+        "FspFileSystemCreate" => (IntPtr)(delegate* unmanaged<char*, byte*, void*, IntPtr*, int>)&CreateVolume,
+        "FspFileSystemDelete" => (IntPtr)(delegate* unmanaged<IntPtr, void>)&DeleteVolume,
+        "FspFileSystemStartDispatcher" => (IntPtr)(delegate* unmanaged<IntPtr, uint, int>)&StartDispatcher,
+        "FspFileSystemStopDispatcher" => (IntPtr)(delegate* unmanaged<IntPtr, void>)&StopDispatcher,
+        "FspFileSystemSendResponse" => (IntPtr)(delegate* unmanaged<IntPtr, byte*, void>)&SendResponse,
+        "FspFileSystemSetOperationGuardF"
+            => (IntPtr)(delegate* unmanaged<IntPtr, IntPtr, IntPtr, void>)&SetOperationGuard,
+        "FspFileSystemSetOperationF" => (IntPtr)(delegate* unmanaged<IntPtr, int, IntPtr, void>)&SetOperation,
+        "FspFileSystemGetOperationContext" => (IntPtr)(delegate* unmanaged<byte**>)&GetOperationContext,
+        "FspFileSystemOpCreate" => (IntPtr)(delegate* unmanaged<IntPtr, byte*, byte*, int>)&Create,
+        _ => throw new EntryPointNotFoundException($"{name} is not simulated."),
+    };
 
     private static bool Connect()
     {
@@ -56,37 +67,80 @@ internal static unsafe class InstalledLibrary
         // A process sees the drive that it mounts, as on Windows. The DLL finds the mount point, which is taken by now.
         _ = NativeLibrary.Load(Path.Combine(folder, "drive-redirect.dll"));
         IntPtr library = NativeLibrary.Load(Path.Combine(folder, FileName));
-        var connect = (delegate* unmanaged<void*, void*, void*, void*, void>)NativeLibrary.GetExport(
-            library, "SimulatedWinFspConnect");
-        connect(
-            (delegate* unmanaged<IntPtr, IntPtr, IntPtr, void>)&SetOperationGuard,
-            (delegate* unmanaged<IntPtr, int, IntPtr, void>)&SetOperation,
-            (delegate* unmanaged<IntPtr, byte*, byte*, int>)&Create,
-            (delegate* unmanaged<byte**>)&GetOperationContext);
+        var connect = (delegate* unmanaged<void*, void>)NativeLibrary.GetExport(library, "SimulatedWinFspConnect");
+        connect((delegate* unmanaged<sbyte*, IntPtr>)&FindExport);
         return true;
+    }
+
+    // A handle points to the library's object, of which only the device name is simulated.
+    private static IntPtr NewHandle(string deviceName)
+        => Marshal.StringToHGlobalUni(new string('\0', DeviceNameAt / sizeof(char)) + deviceName);
+
+    [UnmanagedCallersOnly]
+    private static IntPtr FindExport(sbyte* name) => GetExport(new string(name));
+
+    /// <summary>FspFileSystemCreate, for a volume that gets no mount point.</summary>
+    [UnmanagedCallersOnly]
+    private static int CreateVolume(char* device, byte* parameters, void* callbacks, IntPtr* files)
+    {
+        if (new string(device) != "WinFsp.Disk" || parameters is null)
+            return STATUS_INVALID_PARAMETER;
+        string name = KernelNames.NewName();
+        *files = NewHandle(name);
+        BareVolumes[*files] = new BareVolume(name, *files);
+        return STATUS_SUCCESS;
+    }
+
+    /// <summary>FspFileSystemDelete. A later use of the handle ends the process, as it may on Windows.</summary>
+    [UnmanagedCallersOnly]
+    private static void DeleteVolume(IntPtr files)
+    {
+        BareVolumes[files].Stop();
+        BareVolumes.TryRemove(files, out _);
+        Marshal.FreeHGlobal(files);
+    }
+
+    [UnmanagedCallersOnly]
+    private static int StartDispatcher(IntPtr files, uint threadCount)
+    {
+        BareVolumes[files].Start((int)threadCount);
+        return STATUS_SUCCESS;
+    }
+
+    [UnmanagedCallersOnly]
+    private static void StopDispatcher(IntPtr files) => BareVolumes[files].Stop();
+
+    [UnmanagedCallersOnly]
+    private static void SendResponse(IntPtr files, byte* response)
+    {
+        var (status, link) = NativeMessages.ReadResponse(response);
+        BareVolumes[files].Answer(NativeMessages.HintOf(response), status, link);
     }
 
     /// <summary>FspFileSystemSetOperationGuardF. Other guards than WinFsp's own and none are not simulated.</summary>
     [UnmanagedCallersOnly]
     private static void SetOperationGuard(IntPtr files, IntPtr enter, IntPtr leave)
-        => Volumes[files].Dispatcher.HasGuard = enter != 0;
+    {
+        if (!BareVolumes.ContainsKey(files))
+            Volumes[files].Dispatcher.HasGuard = enter != 0;
+    }
 
     /// <summary>FspFileSystemSetOperationF; handlers of other requests than creations are never called.</summary>
     [UnmanagedCallersOnly]
     private static void SetOperation(IntPtr files, int kind, IntPtr handler)
     {
-        if (kind != CreationKind)
+        if (kind != NativeMessages.CreationKind)
             return;
-        Volumes[files].Dispatcher.HandleCreation = (disposition, create) =>
+        if (BareVolumes.TryGetValue(files, out BareVolume? bare))
         {
-            byte* request = stackalloc byte[RequestLength];
-            byte* response = stackalloc byte[ResponseLength];
-            new Span<byte>(request, RequestLength).Clear();
-            new Span<byte>(response, ResponseLength).Clear();
-            *(uint*)(request + OptionsAt) = (uint)disposition << 24;
-            *(uint*)(request + ShareAt) = CreateDispatch.CurrentShare;
+            bare.Handler = handler;
+            return;
+        }
+
+        Volumes[files].Dispatcher.HandleCreation = (_, create) =>
+        {
             _creation = create;
-            int status = ((delegate* unmanaged<IntPtr, byte*, byte*, int>)handler)(files, request, response);
+            int status = NativeMessages.CallHandler(handler, files, CreateDispatch.Current!, hint: 0);
             _creation = null;
             return status;
         };
@@ -96,7 +150,7 @@ internal static unsafe class InstalledLibrary
     [UnmanagedCallersOnly]
     private static byte** GetOperationContext()
     {
-        _context ??= GC.AllocateArray<byte>((2 * sizeof(byte*)) + RequestLength, pinned: true);
+        _context ??= GC.AllocateArray<byte>((2 * sizeof(byte*)) + NativeMessages.RequestLength, pinned: true);
         byte** context = (byte**)Marshal.UnsafeAddrOfPinnedArrayElement(_context, 0);
         byte* request = context[0] = (byte*)(context + 2);
         *(int*)(request + ClassAt) = RenameExClass;

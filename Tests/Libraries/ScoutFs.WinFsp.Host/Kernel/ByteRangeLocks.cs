@@ -8,6 +8,8 @@ internal sealed class ByteRangeLocks
 {
     private readonly List<(OpenFile Owner, long Offset, long Length, bool IsExclusive)> _locks = [];
 
+    public bool IsEmpty => _locks.Count == 0;
+
     /// <summary>Takes a lock unless another is in the way.</summary>
     public bool TryAdd(OpenFile owner, long offset, long length, bool isExclusive)
     {

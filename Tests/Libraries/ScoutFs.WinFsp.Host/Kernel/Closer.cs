@@ -9,6 +9,7 @@ internal sealed class Closer(SimulatedVolume volume)
     /// <summary>Ends an open, and that of the main file behind a stream.</summary>
     public void Close(OpenFile file)
     {
+        volume.Preemptions.Closing?.Invoke(file.Node.Path);
         foreach (OpenFile each in file.WithMain())
             CleanUp(each);
         foreach (OpenFile each in file.WithMain())
@@ -29,6 +30,7 @@ internal sealed class Closer(SimulatedVolume volume)
         node.Lock.EnterExclusive();
         node.Opens.Remove(file);
         node.Ranges.RemoveAll(file);
+        node.Oplocks.Remove(file);
         node.WaitsForDeletion |= file.DeletesOnClose && !node.IsDetached;
         bool isLast = node.Opens.Count == 0;
         bool deletes = node.WaitsForDeletion && !node.IsDetached && (isLast || file.DeletesAtOnce);

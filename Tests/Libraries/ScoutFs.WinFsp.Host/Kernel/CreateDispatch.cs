@@ -12,9 +12,6 @@ internal sealed class CreateDispatch(Dispatcher dispatcher, OpenRequest request,
 {
     private const uint NormalAttribute = 0x80;
 
-    [ThreadStatic]
-    private static uint _currentShare;
-
     private readonly SecurityChecks _checks =
         new(dispatcher, request.Caller, request.Has(FILE_OPEN_FOR_BACKUP_INTENT));
 
@@ -24,12 +21,9 @@ internal sealed class CreateDispatch(Dispatcher dispatcher, OpenRequest request,
     private string? _normalizedName;
     private uint _granted;
 
-    /// <summary>Share mode of the request that was begun last on this thread.</summary>
-    public static uint CurrentShare
-    {
-        get => _currentShare;
-        private set => _currentShare = value;
-    }
+    /// <summary>The request that was begun last on this thread.</summary>
+    [field: ThreadStatic]
+    public static OpenRequest? Current { get; private set; }
 
     public object? FileNode => _fileNode;
 
@@ -50,7 +44,7 @@ internal sealed class CreateDispatch(Dispatcher dispatcher, OpenRequest request,
 
     public int Run()
     {
-        CurrentShare = request.Share;
+        Current = request;
         GuardMode mode = request.Disposition == Disposition.Open ? GuardMode.Shared : GuardMode.Exclusive;
         return dispatcher.RunFor(
             request.Caller, mode,
@@ -73,6 +67,19 @@ internal sealed class CreateDispatch(Dispatcher dispatcher, OpenRequest request,
     private int Open()
     {
         string path = request.WantsDirectoryOfTarget ? PathNames.ParentOf(request.Path) : request.Path;
+        _granted = (request.Access & Rights.MaximumAllowed) != 0 ? Rights.All : request.Access;
+        int status = request.Caller.IsKernelMode ? STATUS_SUCCESS : CheckAccess(path);
+        if (status != STATUS_SUCCESS)
+            return status;
+        status = dispatcher.Call(files => files.Open(
+            path, request.CallbackOptions, _granted, out _fileNode, out _fileDesc, out _info, out _normalizedName));
+        if (status >= 0 && request.WantsDirectoryOfTarget)
+            _ = _checks.AskAttributes(request.Path);
+        return status;
+    }
+
+    private int CheckAccess(string path)
+    {
         int status = _checks.Ask(path);
         if (status != STATUS_SUCCESS)
             return request.WantsDirectoryOfTarget && status == STATUS_OBJECT_NAME_NOT_FOUND
@@ -81,15 +88,7 @@ internal sealed class CreateDispatch(Dispatcher dispatcher, OpenRequest request,
         if ((_checks.Attributes & SecurityChecks.ReparseAttribute) != 0 && FollowsLinks)
             return STATUS_REPARSE;
         status = CheckType(_checks.Attributes);
-        if (status == STATUS_SUCCESS)
-            status = _checks.Authorize(path, request.Access, NeededRights, out _granted);
-        if (status != STATUS_SUCCESS)
-            return status;
-        status = dispatcher.Call(files => files.Open(
-            path, request.CallbackOptions, _granted, out _fileNode, out _fileDesc, out _info, out _normalizedName));
-        if (status >= 0 && request.WantsDirectoryOfTarget)
-            _ = _checks.AskAttributes(request.Path);
-        return status;
+        return status == STATUS_SUCCESS ? _checks.Authorize(path, request.Access, NeededRights, out _granted) : status;
     }
 
     private uint NeededRights => request.Disposition switch

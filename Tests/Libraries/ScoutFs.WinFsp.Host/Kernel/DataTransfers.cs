@@ -1,4 +1,5 @@
 using System;
+using System.Threading.Tasks;
 using Fsp.Interop;
 using ScoutFs.WinFsp.Host.Security;
 using ScoutFs.WinFsp.Host.Wrapper;
@@ -52,6 +53,7 @@ internal sealed class DataTransfers(SimulatedVolume volume)
         bytesWritten = 0;
         if (data.Length == 0)
             return STATUS_SUCCESS;
+        file.Node.Oplocks.BreakLevel2();
         if (!file.Node.Ranges.Allow(file, offset, data.Length, isWrite: true))
             return STATUS_FILE_LOCK_CONFLICT;
         if ((file.GrantedAccess & (Rights.WriteContents | Rights.Append)) == Rights.Append)
@@ -95,6 +97,25 @@ internal sealed class DataTransfers(SimulatedVolume volume)
         file.Node.Lock.Exit();
         bytesRead = answer?.BytesTransferred ?? done;
         return status;
+    }
+
+    /// <summary>Reads past all caches, and returns when the filesystem has the request.</summary>
+    public Task<(int Status, byte[] Bytes)> ReadAsync(OpenFile file, long offset, uint length)
+    {
+        var completion = new TaskCompletionSource<(int, byte[])>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var buffer = new PinnedBuffer(length);
+        uint done = 0;
+        file.Node.Lock.EnterShared();
+        volume.Dispatcher.Start(
+            () => (volume.Dispatcher.Call(files => files.Read(
+                file.FileNode, file.FileDesc, buffer.Address, (ulong)offset, length, out done)), done),
+            answer =>
+            {
+                file.Node.Lock.Exit();
+                completion.SetResult((answer.Status, buffer.Bytes[..(int)answer.BytesTransferred]));
+                volume.ReturnedBuffers.Add(buffer);
+            });
+        return completion.Task;
     }
 
     /// <summary>Writes past all caches, from the caller's memory.</summary>

@@ -126,6 +126,22 @@ internal sealed class Dispatcher(FileSystemBase files, uint threadCount, CallAct
         return status;
     }
 
+    /// <summary>Runs one callback that may answer later, without waiting for its answer.</summary>
+    public void Start(Func<(int Status, uint Bytes)> callback, Action<PendingRequest> completed)
+    {
+        PendingRequest request = Register(completed);
+        uint bytes = 0;
+        int status = Run(GuardMode.None, () =>
+        {
+            _current = request;
+            (int result, bytes) = callback();
+            _current = null;
+            return result;
+        });
+        if (status != STATUS_PENDING)
+            Answer(request.Hint, status, bytes, default);
+    }
+
     /// <summary>Calls back; an exception becomes the result that the file system wants for it.</summary>
     public int Call(Func<FileSystemBase, int> callback)
     {
@@ -170,12 +186,12 @@ internal sealed class Dispatcher(FileSystemBase files, uint threadCount, CallAct
             _ = _threads.TryEnter(int.MaxValue);
     }
 
-    private PendingRequest Register()
+    private PendingRequest Register(Action<PendingRequest>? completed = null)
     {
         lock (_pending)
         {
             _lastHint += 0x10;
-            var request = new PendingRequest(_lastHint, activity);
+            var request = new PendingRequest(_lastHint, activity, completed);
             _pending.Add(request.Hint, request);
             return request;
         }

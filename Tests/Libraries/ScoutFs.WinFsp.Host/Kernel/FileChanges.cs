@@ -52,6 +52,7 @@ internal sealed class FileChanges(SimulatedVolume volume)
     /// <summary>Sets the size, or the space set aside.</summary>
     public int SetSize(OpenFile file, ulong size, bool isAllocation)
     {
+        file.Node.Oplocks.BreakLevel2();
         if (file.Node.Mapping?.HasViews == true && size < file.Node.FileSize)
             return KernelNode.UserMappedFile;
         if (size < file.Node.FileSize)

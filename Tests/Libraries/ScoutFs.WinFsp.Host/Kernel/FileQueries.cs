@@ -25,7 +25,7 @@ internal sealed class FileQueries(SimulatedVolume volume)
         int status = Ask(file, out info);
         if (status < 0)
             return status;
-        file.Node.Lock.EnterExclusive();
+        file.Node.LockForCompletion();
         file.Node.Learn(info);
         file.Node.Lock.Exit();
         return STATUS_SUCCESS;

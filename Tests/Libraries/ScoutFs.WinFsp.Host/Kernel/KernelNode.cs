@@ -19,6 +19,7 @@ internal sealed class KernelNode
         _volume = volume;
         Path = path;
         Lock = new FairLock(volume.Activity);
+        Oplocks = new Oplocks(volume.Activity);
         var host = volume.Host;
         Info = new CachedAnswer<FileAnswer>(volume.Time, host.FileInfoTimeout);
         Security = new CachedAnswer<byte[]>(volume.Time, host.SecurityTimeout);
@@ -39,6 +40,8 @@ internal sealed class KernelNode
     public List<OpenFile> Opens { get; } = [];
 
     public ByteRangeLocks Ranges { get; } = new();
+
+    public Oplocks Oplocks { get; }
 
     public bool IsDirectory { get; set; }
 
@@ -92,6 +95,17 @@ internal sealed class KernelNode
         return isOther;
     }
 
+    /// <summary>Takes its lock exclusively to complete a request that the filesystem has answered. The driver does not
+    /// queue for it, but retries without a pause.</summary>
+    public void LockForCompletion()
+    {
+        if (Lock.EnterExclusiveUnqueued() is not { } wait)
+            return;
+        _volume.AddSpinningRequests(1);
+        wait.Wait();
+        _volume.AddSpinningRequests(-1);
+    }
+
     /// <summary>Takes its lock for a moment.</summary>
     public void WaitForRequests()
     {
@@ -116,12 +130,13 @@ internal sealed class KernelNode
         return wanted != 0 && Opens.Any(other =>
         {
             uint has = Shares(other.GrantedAccess);
-            return has != 0 && ((wanted & ~other.ShareAccess) != 0 || (has & ~share) != 0);
+            return (other.DeniesDeletion && (access & Rights.Delete) != 0) ||
+                (has != 0 && ((wanted & ~other.ShareAccess) != 0 || (has & ~share) != 0));
         });
     }
 
     /// <summary>The bits of a share mode that an access needs from others.</summary>
-    private static uint Shares(uint access)
+    public static uint Shares(uint access)
         => ((access & (Rights.ReadContents | Rights.Traverse)) != 0 ? 1u : 0) |
             ((access & (Rights.WriteContents | Rights.Append)) != 0 ? 2u : 0) |
             ((access & Rights.Delete) != 0 ? 4u : 0);

@@ -32,6 +32,12 @@ internal sealed class OpenFile(KernelNode node, object? fileNode, object? fileDe
     /// <summary>This handle's close deletes, whoever else has the file open.</summary>
     public bool DeletesAtOnce { get; set; }
 
+    /// <summary>Its oplock; during a break, the level that it will keep.</summary>
+    public OplockLevel Oplock { get; set; }
+
+    /// <summary>It is the main file's open for a stream that does not share deletion.</summary>
+    public bool DeniesDeletion { get; set; }
+
     public bool HasWritten { get; set; }
 
     public bool HasChangedSecurity { get; set; }

@@ -16,6 +16,10 @@ internal sealed class Opener(SimulatedVolume volume)
     private const uint HiddenAttribute = 0x2;
     private const uint SystemAttribute = 0x4;
     private const uint NormalAttribute = 0x80;
+    private const uint ShareDelete = 0x4;
+
+    /// <summary>An open that asks for no more breaks no oplock.</summary>
+    private const uint AttributeRights = Rights.ReadAttributes | Rights.WriteAttributes | Rights.Synchronize;
 
     /// <summary>Opens a path; the caller holds the rename lock. A stream keeps its file open, which is made first where
     /// that is missing.</summary>
@@ -35,21 +39,25 @@ internal sealed class Opener(SimulatedVolume volume)
         int status = OpenOne(mainRequest, null, out OpenFile? main, out outcome, out reparseData);
 
         // The driver follows the reparses of this open itself, and keeps the rename lock meanwhile.
-        for (int reparses = 1; status == STATUS_REPARSE
-            && ReparseBuffer.TagOf(reparseData) == ReparseBuffer.SymbolicLinkTag
-            && ReparseBuffer.LinkTarget(reparseData, out bool isRelative) is var target && isRelative; reparses++)
+        file = null;
+        for (int reparses = 0; status == STATUS_REPARSE
+            && ReparseBuffer.TagOf(reparseData) == ReparseBuffer.SymbolicLinkTag;)
         {
-            status = reparses == MaxReparses
+            string target = ReparseBuffer.LinkTarget(reparseData, out bool isRelative);
+            if (!isRelative && (status = volume.Devices.Follow(mainRequest, ref target, ref reparses)) < 0)
+                return status;
+            status = ++reparses == MaxReparses
                 ? STATUS_REPARSE_POINT_NOT_RESOLVED
                 : OpenOne(mainRequest with { Path = target }, null, out main, out outcome, out reparseData);
         }
 
-        file = null;
         if (main is null)
             return status;
         status = OpenOne(request, main, out file, out outcome, out reparseData);
         if (file is null)
             volume.Closer.Close(main);
+        else
+            main.DeniesDeletion = KernelNode.Shares(file.GrantedAccess) != 0 && (request.Share & ShareDelete) == 0;
         return status;
     }
 
@@ -71,12 +79,23 @@ internal sealed class Opener(SimulatedVolume volume)
             return STATUS_OBJECT_NAME_INVALID;
         }
 
+        volume.Preemptions.OpenAnswered?.Invoke(path);
         if (request.Overwrites)
             volume.Nodes.Find(path)?.Mapping?.Purge();
 
         // A stream has the lock of its main file.
         (volume.Nodes.Find(path)?.Main ?? main?.Node)?.WaitForRequests();
         KernelNode node = LockNode(path);
+
+        // A break precedes the check of share modes. The open keeps the rename lock during it, but not the file's lock.
+        while ((request.Overwrites || (dispatch.GrantedAccess & ~AttributeRights) != 0)
+            && node.Oplocks.BreakBatch(request.Overwrites ? OplockLevel.None : OplockLevel.Level2) is { } oplockBreak)
+        {
+            node.Lock.Exit();
+            oplockBreak.Wait();
+            node = LockNode(path);
+        }
+
         node.Main ??= main?.Node;
         try
         {
@@ -126,7 +145,7 @@ internal sealed class Opener(SimulatedVolume volume)
         while (true)
         {
             KernelNode node = volume.Nodes.Get(path);
-            node.Lock.EnterExclusive();
+            node.LockForCompletion();
             if (volume.Nodes.Find(path) == node)
                 return node;
             node.Lock.Exit();
@@ -150,6 +169,7 @@ internal sealed class Opener(SimulatedVolume volume)
         node.IndexNumber = dispatch.Info.IndexNumber;
         if (overwrites)
         {
+            node.Oplocks.BreakLevel2();
             int status = Overwrite(request, dispatch, node);
             if (status < 0)
                 return status;

@@ -1,10 +1,12 @@
+using System;
 using Fsp.Interop;
 using ScoutFs.WinFsp.Host.Threads;
 
 namespace ScoutFs.WinFsp.Host.Kernel;
 
 /// <summary>A request whose callback may answer PENDING and the result later.</summary>
-internal sealed class PendingRequest(ulong hint, CallActivity activity)
+/// <param name="completed">Gets the answer if no thread waits for it.</param>
+internal sealed class PendingRequest(ulong hint, CallActivity activity, Action<PendingRequest>? completed)
 {
     private readonly WaitPoint _answered = new(activity);
 
@@ -21,7 +23,10 @@ internal sealed class PendingRequest(ulong hint, CallActivity activity)
         Status = status;
         BytesTransferred = bytesTransferred;
         Info = info;
-        _answered.Open();
+        if (completed is null)
+            _answered.Open();
+        else
+            completed(this);
     }
 
     public void WaitForAnswer() => _answered.Wait();

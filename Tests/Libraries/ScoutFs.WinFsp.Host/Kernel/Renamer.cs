@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using Fsp.Interop;
 using ScoutFs.WinFsp.Host.Security;
 using static Fsp.FileSystemBase;
@@ -48,7 +49,10 @@ internal sealed class Renamer(SimulatedVolume volume)
         KernelNode? replaced = volume.Nodes.Find(target);
         if (replaced == node)
             replaced = null;
-        bool isInUse = replaced is { Opens.Count: > 0 } || volume.Nodes.Below(source).Count > 0 ||
+        replaced?.Oplocks.BreakBatch(OplockLevel.None)?.Wait();
+        List<KernelNode> below = volume.Nodes.Below(source);
+        below.ForEach(static inner => inner.Oplocks.BreakBatch(OplockLevel.None)?.Wait());
+        bool isInUse = replaced is { Opens.Count: > 0 } || below.Exists(static inner => inner.Opens.Count > 0) ||
             (!SameFile(source, target) && volume.Nodes.Below(target).Count > 0);
         if (isInUse && (flags & PosixFlag) == 0)
             return STATUS_ACCESS_DENIED;

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Concurrent;
+using System.Threading;
 using Fsp;
 using Fsp.Interop;
 using ScoutFs.WinFsp.Host.Threads;
@@ -14,6 +15,7 @@ internal sealed class SimulatedVolume : NativeVolume
 
     private readonly WorkQueue _notices;
     private bool _isInSession;
+    private int _spinningRequests;
 
     /// <param name="waitLimit">How long one call may wait for another, or for a late answer.</param>
     public SimulatedVolume(
@@ -29,6 +31,7 @@ internal sealed class SimulatedVolume : NativeVolume
         Closings = new WorkQueue(Activity);
         _notices = new WorkQueue(Activity);
         Dispatcher = new Dispatcher(host.FileSystem(), threadCount, Activity);
+        Devices = new KernelNames(this);
         Nodes = new NodeTable(this);
         Watchers = new Watchers(Names);
         Opener = new Opener(this);
@@ -64,11 +67,18 @@ internal sealed class SimulatedVolume : NativeVolume
     /// <summary>Calls of NotifyBegin so far.</summary>
     public int NotifySessions { get; private set; }
 
+    /// <summary>The requests in <see cref="KernelNode.LockForCompletion"/> that have not got the lock.</summary>
+    public int SpinningRequests => Volatile.Read(ref _spinningRequests);
+
     public TimeProvider Time { get; }
 
     public uint AllocationUnit { get; }
 
     public PathNames Names { get; }
+
+    public KernelNames Devices { get; }
+
+    public Preemptions Preemptions { get; } = new();
 
     public CallActivity Activity { get; }
 
@@ -113,6 +123,8 @@ internal sealed class SimulatedVolume : NativeVolume
         : mountPoint;
 
     public override ulong RequestHint => Dispatcher.CurrentHint;
+
+    public void AddSpinningRequests(int count) => Interlocked.Add(ref _spinningRequests, count);
 
     public override void SendReadResponse(ulong requestHint, int status, uint bytesTransferred)
         => Dispatcher.Answer(requestHint, status, bytesTransferred, default);

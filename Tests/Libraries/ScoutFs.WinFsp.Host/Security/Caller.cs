@@ -17,6 +17,10 @@ public sealed record Caller
     /// <summary>The process that calls.</summary>
     public int ProcessId { get; init; } = Environment.ProcessId;
 
+    /// <summary>A driver calls, such as a filter. WinFsp opens existing files for it without a lookup or an access
+    /// check.</summary>
+    public bool IsKernelMode { get; init; }
+
     /// <summary>Directories on the way to a file are not checked.</summary>
     public bool MayTraverse { get; init; } = true;
 

@@ -22,7 +22,7 @@ public sealed class CallActivity(TimeSpan waitLimit)
     private int _running;
 
     /// <summary>How long a call may wait before it is taken to wait for ever.</summary>
-    public TimeSpan WaitLimit => waitLimit;
+    public TimeSpan WaitLimit { get; set; } = waitLimit;
 
     /// <summary>A thread goes on, or is about to: whoever wakes it counts it.</summary>
     public void Begin()

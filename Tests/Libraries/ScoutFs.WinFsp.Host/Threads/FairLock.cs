@@ -11,6 +11,7 @@ internal sealed class FairLock(CallActivity activity)
 {
     private readonly Lock _lock = new();
     private readonly Queue<(bool IsExclusive, WaitPoint Point)> _waiting = [];
+    private Queue<WaitPoint>? _unqueued;
     private int _readers;
     private bool _hasWriter;
 
@@ -25,6 +26,20 @@ internal sealed class FairLock(CallActivity activity)
             return _waiting.Count == 0 && TryTake(isExclusive: false);
     }
 
+    /// <summary>Takes it exclusively as soon as it is free, without holding off later readers.</summary>
+    /// <returns>The wait for it; null if it was free.</returns>
+    public WaitPoint? EnterExclusiveUnqueued()
+    {
+        lock (_lock)
+        {
+            if (TryTake(isExclusive: true))
+                return null;
+            var point = new WaitPoint(activity);
+            (_unqueued ??= []).Enqueue(point);
+            return point;
+        }
+    }
+
     public void Exit()
     {
         lock (_lock)
@@ -33,6 +48,8 @@ internal sealed class FairLock(CallActivity activity)
                 _hasWriter = false;
             else
                 _readers--;
+            if (_unqueued is { Count: > 0 } && TryTake(isExclusive: true))
+                _unqueued.Dequeue().Open();
             while (_waiting.TryPeek(out var next) && TryTake(next.IsExclusive))
             {
                 _waiting.Dequeue();

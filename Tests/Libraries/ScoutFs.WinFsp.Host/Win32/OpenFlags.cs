@@ -14,5 +14,6 @@ public enum OpenFlags : uint
     SequentialScan = 0x0800_0000,
     RandomAccess = 0x1000_0000,
     NoBuffering = 0x2000_0000,
+    Overlapped = 0x4000_0000,
     WriteThrough = 0x8000_0000,
 }

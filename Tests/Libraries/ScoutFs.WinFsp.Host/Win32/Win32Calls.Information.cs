@@ -15,6 +15,7 @@ public sealed partial class Win32Calls
     private const uint BothDirectoryClass = 3;
     private const uint AllInformationClass = 18;
     private const uint StreamClass = 22;
+    private const uint NormalizedNameClass = 48;
     private const uint NormalAttribute = 0x80;
     private const uint ReparseAttribute = 0x400;
     private const int ListingLength = 4096;
@@ -34,6 +35,16 @@ public sealed partial class Win32Calls
             Index = BinaryPrimitives.ReadUInt64LittleEndian(buffer[64..]),
         };
         return hasAnswer ? 0 : Error(result);
+    }
+
+    /// <summary>GetFinalPathNameByHandle with VOLUME_NAME_NONE: the path by which the driver knows a handle.</summary>
+    public uint GetFinalPathNameByHandle(NtFile file, out string path)
+    {
+        byte[] buffer = new byte[ListingLength];
+        IoResult result = calls.QueryInformation(file, NormalizedNameClass, buffer);
+        int length = result.IsSuccess ? BitConverter.ToInt32(buffer) : 0;
+        path = MemoryMarshal.Cast<byte, char>(buffer.AsSpan(sizeof(int), length)).ToString();
+        return Error(result);
     }
 
     /// <summary>GetFileAttributesEx: of a link itself, not of where it leads.</summary>

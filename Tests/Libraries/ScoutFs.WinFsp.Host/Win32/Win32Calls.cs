@@ -84,7 +84,7 @@ public sealed partial class Win32Calls(NtCalls calls)
 
     private static uint OptionsOf(OpenFlags flags)
     {
-        uint options = FILE_SYNCHRONOUS_IO_NONALERT;
+        uint options = flags.HasFlag(OpenFlags.Overlapped) ? 0 : FILE_SYNCHRONOUS_IO_NONALERT;
         options |= flags.HasFlag(OpenFlags.BackupSemantics) ? FILE_OPEN_FOR_BACKUP_INTENT : FILE_NON_DIRECTORY_FILE;
         foreach ((OpenFlags flag, uint option) in (ReadOnlySpan<(OpenFlags, uint)>)
         [

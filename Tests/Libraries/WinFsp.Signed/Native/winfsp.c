@@ -3,40 +3,59 @@
 
 #define EXPORT __declspec(dllexport)
 
-typedef void SetGuard(void *files, void *enter, void *leave);
-typedef void SetOperation(void *files, int kind, void *handler);
-typedef int Create(void *files, void *request, void *response);
-typedef void *GetContext(void);
+// The simulation's function that has the name and type of an export.
+#define SIMULATED(name) ((__typeof__(name) *)get_export(#name))
 
-static SetGuard *set_guard;
-static SetOperation *set_operation;
-static Create *create;
-static GetContext *get_context;
+typedef void *GetExport(const char *name);
 
-EXPORT void SimulatedWinFspConnect(SetGuard *guard, SetOperation *operation, Create *creation, GetContext *context)
+static GetExport *get_export;
+
+EXPORT void SimulatedWinFspConnect(GetExport *lookup)
 {
-    set_guard = guard;
-    set_operation = operation;
-    create = creation;
-    get_context = context;
+    get_export = lookup;
+}
+
+EXPORT int FspFileSystemCreate(void *device, void *parameters, void *callbacks, void **files)
+{
+    return SIMULATED(FspFileSystemCreate)(device, parameters, callbacks, files);
+}
+
+EXPORT void FspFileSystemDelete(void *files)
+{
+    SIMULATED(FspFileSystemDelete)(files);
+}
+
+EXPORT int FspFileSystemStartDispatcher(void *files, unsigned threads)
+{
+    return SIMULATED(FspFileSystemStartDispatcher)(files, threads);
+}
+
+EXPORT void FspFileSystemStopDispatcher(void *files)
+{
+    SIMULATED(FspFileSystemStopDispatcher)(files);
+}
+
+EXPORT void FspFileSystemSendResponse(void *files, void *response)
+{
+    SIMULATED(FspFileSystemSendResponse)(files, response);
 }
 
 EXPORT void FspFileSystemSetOperationGuardF(void *files, void *enter, void *leave)
 {
-    set_guard(files, enter, leave);
+    SIMULATED(FspFileSystemSetOperationGuardF)(files, enter, leave);
 }
 
 EXPORT void FspFileSystemSetOperationF(void *files, int kind, void *handler)
 {
-    set_operation(files, kind, handler);
+    SIMULATED(FspFileSystemSetOperationF)(files, kind, handler);
 }
 
 EXPORT void *FspFileSystemGetOperationContext(void)
 {
-    return get_context();
+    return SIMULATED(FspFileSystemGetOperationContext)();
 }
 
 EXPORT int FspFileSystemOpCreate(void *files, void *request, void *response)
 {
-    return create(files, request, response);
+    return SIMULATED(FspFileSystemOpCreate)(files, request, response);
 }

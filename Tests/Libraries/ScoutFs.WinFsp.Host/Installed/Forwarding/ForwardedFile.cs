@@ -11,4 +11,7 @@ internal sealed record ForwardedFile(NtFile File)
 
     /// <summary>Set by the first change notification request; collects changes between requests.</summary>
     public NtWatch? Watch { get; set; }
+
+    /// <summary>An oplock was granted, and its request has not reported the break yet.</summary>
+    public bool HasOplockRequest { get; set; }
 }

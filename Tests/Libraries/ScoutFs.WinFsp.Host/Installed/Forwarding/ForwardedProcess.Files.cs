@@ -4,6 +4,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using Fsp.Interop;
 using ScoutFs.WinFsp.Host.Calls;
+using ScoutFs.WinFsp.Host.Kernel;
 using ScoutFs.WinFsp.Host.Security;
 using static Fsp.FileSystemBase;
 
@@ -17,6 +18,8 @@ internal sealed partial class ForwardedProcess
     private const long UseFilePosition = -2;
     private const int NotifyEnumDirectory = 0x10C;
     private const int LongestVolumeInformation = 1024;
+    private const uint RequestLevel2 = 0x90004, RequestBatch = 0x90008, AcknowledgeBreak = 0x9000C;
+    private const int BrokenToLevel2 = 7, BrokenToNone = 8;
 
     private ForwardedReply RunOnFile(ForwardedRequest request, ForwardedFile open)
     {
@@ -48,6 +51,8 @@ internal sealed partial class ForwardedProcess
             ForwardedCall.QueryEa => Fill(request, output => calls.QueryEa(
                 file, EaNamesOf(request.Input), request.Flag(0), request.Flag(1), output)),
             ForwardedCall.SetEa => new ForwardedReply(calls.SetEa(file, request.Input)),
+            ForwardedCall.FsControl when first is RequestLevel2 or RequestBatch or AcknowledgeBreak
+                => new ForwardedReply(HoldOplock(open, first)),
             ForwardedCall.FsControl => Fill(request, output => calls.FsControl(file, first, request.Input, output)),
             ForwardedCall.DeviceControl
                 => Fill(request, output => calls.DeviceControl(file, first, request.Input, output)),
@@ -62,6 +67,25 @@ internal sealed partial class ForwardedProcess
             return transfer(offset);
         lock (open.PositionLock)
             return transfer(null);
+    }
+
+    /// <summary>A granted request is pending until the break. So is an acknowledgement that keeps level 2.</summary>
+    private IoResult HoldOplock(ForwardedFile open, uint code)
+    {
+        OplockLevel level = code == RequestBatch ? OplockLevel.Batch : OplockLevel.Level2;
+        if (!open.HasOplockRequest)
+        {
+            IoResult result = code == AcknowledgeBreak
+                ? calls.AcknowledgeOplockBreak(open.File)
+                : calls.RequestOplock(open.File, level);
+            open.HasOplockRequest = result.Status == STATUS_PENDING || (result.IsSuccess && open.File.Oplock == level);
+            return open.HasOplockRequest ? new IoResult(STATUS_PENDING) : result;
+        }
+
+        open.HasOplockRequest = open.File.Oplock == level;
+        return open.HasOplockRequest
+            ? new IoResult(STATUS_PENDING)
+            : new IoResult(STATUS_SUCCESS, open.File.Oplock == OplockLevel.None ? BrokenToNone : BrokenToLevel2);
     }
 
     private ForwardedReply LockRange(ForwardedRequest request, NtFile file)
