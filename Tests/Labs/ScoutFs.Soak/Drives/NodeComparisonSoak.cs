@@ -16,7 +16,8 @@ using ScoutFs.WinFsp.Host.Calls;
 
 namespace ScoutFs.Soak.Drives;
 
-/// <summary>Runs <see cref="NodeComparison"/> beside a <see cref="RecallLoad"/>, one seed at a time.</summary>
+/// <summary>Runs <see cref="NodeComparison"/> beside a <see cref="RecallLoad"/>, and then
+/// <see cref="ReleaseComparison"/>, one seed at a time.</summary>
 internal sealed record NodeComparisonSoak(long Calls = 1_000_000, long Seconds = long.MaxValue, ulong Seed = 1)
 {
     /// <summary>The command.</summary>
@@ -73,6 +74,7 @@ internal sealed record NodeComparisonSoak(long Calls = 1_000_000, long Seconds =
                     Interlude = recalls.Step,
                     Follow = (nr, ino) => followers[nr](ino, CancellationToken.None),
                 };
+                var releases = new ReleaseComparison(nodes, seed, clock) { Counts = counts };
                 try
                 {
                     await Task.Factory.StartNew(
@@ -80,6 +82,7 @@ internal sealed record NodeComparisonSoak(long Calls = 1_000_000, long Seconds =
                         {
                             comparison.Run(CallsPerSeed);
                             recalls.Finish();
+                            releases.Run(CallsPerSeed);
                         }, CancellationToken.None, TaskCreationOptions.LongRunning,
                         TaskScheduler.Default);
                 }
@@ -91,7 +94,7 @@ internal sealed record NodeComparisonSoak(long Calls = 1_000_000, long Seconds =
                     return 1;
                 }
 
-                calls += comparison.CallCount;
+                calls += Math.Min(comparison.CallCount, releases.CallCount);
             }
 
             await mount.DisposeAsync();

@@ -20,7 +20,7 @@ internal sealed class RecallLoad(IReadOnlyList<ComparedDrive> nodes, PacedClock 
     private const int Page = 4096;
     private const int Pages = 3;
     private const int MaxFiles = 8;
-    private const uint FileNotFound = 2, FileIsOffline = 4350;
+    private const uint FileNotFound = 2;
     private const FileShare ShareAll = FileShare.ReadWrite | FileShare.Delete;
 
     private readonly List<Recall> _recalls = [];
@@ -39,15 +39,10 @@ internal sealed class RecallLoad(IReadOnlyList<ComparedDrive> nodes, PacedClock 
         var calls = new Win32Calls(recall.Drive.Kernel);
         Expect(0, clock.Promptly(() => calls.GetFileAttributesEx(recall.Path, out _)));
         Expect(FileNotFound, clock.Promptly(() => Touch(calls, recall.Path + ":Zone.Identifier", Rights.AllRead)));
-        Expect(0, clock.Promptly(() => Touch(calls, recall.Path, Rights.AllRead)));
 
-        // This open waits in the daemon, so each rename has to make it give way.
-        if (prng.NextInt32(8) == 0)
-        {
-            recall.Calls.Add(recall.Drive.Kernel.Activity.Start(() => Expect(
-                0, Touch(calls, recall.Path, Rights.AllWrite) is var error && error == FileIsOffline ? 0 : error)));
-        }
-
+        // This open waits for the recall, and must not delay a rename meanwhile.
+        uint access = prng.NextInt32(4) == 0 ? Rights.AllWrite : Rights.AllRead;
+        recall.Calls.Add(recall.Drive.Kernel.Activity.Start(() => Expect(0, Touch(calls, recall.Path, access))));
         if (prng.NextInt32(2) == 0)
             Stage(recall);
     }
