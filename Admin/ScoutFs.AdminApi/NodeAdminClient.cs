@@ -144,6 +144,13 @@ public sealed class NodeAdminClient : IDisposable
         SingleWriterChange change, CancellationToken cancellationToken) => await _channel.CallAsync(
         options => _calls.SetSingleWriterAsync(change, options), AdminChannel.WaitTimeout, cancellationToken);
 
+    /// <summary>Changes how all Windows nodes map accounts to UIDs and GIDs.</summary>
+    /// <returns>The mapping after the change.</returns>
+    /// <exception cref="NodeAdminException">The change failed; the message gives the reason.</exception>
+    public async Task<IdMapReply> SetIdMapAsync(IdMapChange change, CancellationToken cancellationToken) =>
+        await _channel.CallAsync(
+            options => _calls.SetIdMapAsync(change, options), TimeSpan.FromMinutes(3), cancellationToken);
+
     /// <summary>Controls the node's scrub, and returns its status with the findings.</summary>
     /// <exception cref="NodeAdminException">The action does not apply; the message gives the reason.</exception>
     public Task<ScrubStatus> ScrubAsync(ScrubRequest request, CancellationToken cancellationToken) =>

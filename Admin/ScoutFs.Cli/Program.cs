@@ -100,6 +100,7 @@ internal static class Program
             FenceCommand.Create(),
             LinuxNodesCommand.Create(),
             SingleWriterCommand.Create(),
+            IdMapCommand.Create(),
             ReservationCommands.Create(),
             ClusterCommands.Create(),
             StatusCommand.Create(),

@@ -62,12 +62,9 @@ internal static partial class WinFspMessages
     [LoggerMessage(
         3301,
         LogLevel.Warning,
-        "{Sid} has no UID on the volume, so Linux shows its files as owned by UID 65534. Map it with \"scoutfs volume "
-        + "windows --user {Sid}=NUMBER\", which takes effect at the next mount")]
+        "{Sid} has no UID on the volume, so Linux shows its files as owned by UID 65534. Map it with \"scoutfs id-map "
+        + "--user {Sid}=NUMBER\"")]
     public static partial void IdMissing(this ILogger log, string sid);
-
-    [LoggerMessage(3302, LogLevel.Warning, "Cannot refresh UIDs and GIDs; keeping the previous mappings. {Reason}")]
-    public static partial void DirectoryUnreadable(this ILogger log, string reason);
 
     [LoggerMessage(4101, LogLevel.Information, "{Path} is offline; an application is waiting for its recall")]
     public static partial void RecallBegun(this ILogger log, string path);

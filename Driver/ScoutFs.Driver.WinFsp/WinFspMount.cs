@@ -13,7 +13,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 using ScoutFs.Driver.WinFsp.Attributes;
 using ScoutFs.Driver.WinFsp.Contents;
 using ScoutFs.Driver.WinFsp.Hosting;
-using ScoutFs.Driver.WinFsp.Security;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
@@ -30,7 +29,6 @@ public sealed class WinFspMount : IAsyncDisposable
     private const int ThreadsPerProcessor = 4;
 
     private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan DirectoryInterval = TimeSpan.FromHours(1);
 
     // Enough processes to tell the user what to close.
     private const int NamedUsers = 5;
@@ -47,7 +45,6 @@ public sealed class WinFspMount : IAsyncDisposable
     private Task? _unmounting;
     private ChangeNotifier? _notifier;
     private readonly CancellationTokenSource _end = new();
-    private Task _reading = Task.CompletedTask;
 
     private WinFspMount(
         FileSystem fs,
@@ -228,9 +225,6 @@ public sealed class WinFspMount : IAsyncDisposable
             options = options with { IsCached = false };
         }
 
-        var directory = options.UsesDirectoryIds
-            ? await options.ReadDirectory(cancellationToken)
-            : DirectoryIds.None;
         int threads = DispatcherWaits.MaxBlocked
             + Math.Max(MinFreeThreads, ThreadsPerProcessor * Environment.ProcessorCount);
         var properties = new MountProperties(
@@ -242,7 +236,6 @@ public sealed class WinFspMount : IAsyncDisposable
             options.SectorBytes,
             options.IsCached);
         var mount = new WinFspMount(fs, options, properties, log, prepare, time, isAdministrator, disableCache);
-        mount._operations.Directory = directory;
         if (getShareMode is not null)
             mount._files.GetShareMode = getShareMode;
         if (isPosixRename is not null)
@@ -257,8 +250,6 @@ public sealed class WinFspMount : IAsyncDisposable
                 + "directory must not exist yet, and \\\\.\\X: needs an administrator.");
         }
 
-        if (options.UsesDirectoryIds)
-            mount._reading = mount.ReadDirectoryAgainAsync(options.ReadDirectory, time);
         mount.StartNotifications(options.UsesNotifySessions, time);
         mount._operations.RemoteChanges?.Begin();
         return mount;
@@ -337,28 +328,6 @@ public sealed class WinFspMount : IAsyncDisposable
         elsewhere.Removed = notifier.AddRemoval;
     }
 
-    // Picks up accounts that were given IDs after the mount.
-    private async Task ReadDirectoryAgainAsync(
-        Func<CancellationToken, Task<DirectoryIds>> read, TimeProvider time)
-    {
-        while (true)
-        {
-            try
-            {
-                await Task.Delay(DirectoryInterval, time, _end.Token);
-                _operations.Directory = await read(_end.Token);
-            }
-            catch (WinFspException exception)
-            {
-                _log.DirectoryUnreadable(exception.Message);
-            }
-            catch (OperationCanceledException)
-            {
-                return;
-            }
-        }
-    }
-
     // Flushes files that are still open.
     private async Task FlushAsync()
     {
@@ -376,7 +345,6 @@ public sealed class WinFspMount : IAsyncDisposable
     {
         // A flush takes the lock of every file, so the waiting requests end first.
         await _end.CancelAsync();
-        await _reading;
         _waits.End(isFinal: false);
         await _operations.Sections.FlushAsync();
         if (_isCached || _operations.MayHaveDirtyPages())

@@ -27,7 +27,6 @@ internal sealed class WinFspOperations : IDisposable
     private const int CachedInodes = 1 << 16;
 
     private readonly FileSystem _fs;
-    private readonly IdMap _ids;
     private readonly RecallWaiters _waiters;
     private readonly OpenFiles _open;
 
@@ -35,11 +34,10 @@ internal sealed class WinFspOperations : IDisposable
     /// <param name="fs">The filesystem.</param>
     /// <param name="options">Mount options.</param>
     /// <param name="time">Clock for waits.</param>
-    /// <exception cref="ArgumentException">A SID is malformed.</exception>
     public WinFspOperations(FileSystem fs, WinFspOptions options, TimeProvider time)
     {
         _fs = fs;
-        _ids = new IdMap(options.Ids, options.DomainSid);
+        var ids = options.Ids ?? new CurrentIdMap(null);
         RenameLock = new RenameLockMonitor(time) { Blocked = GiveUpRecalls };
         _waiters = new RecallWaiters(fs, RenameLock, time);
         Unanswered = new PendingRequests(time);
@@ -70,13 +68,13 @@ internal sealed class WinFspOperations : IDisposable
         var streamStore = new StreamStore(fs, names, _open);
         Stats = new FileStats(fs, options, metadata, links, streamStore);
         Streams = new StreamContents(fs, Stats, streamStore);
-        Security = new FileDescriptors(fs, metadata, _ids, Events, Stats);
+        Security = new FileDescriptors(fs, metadata, ids, Events, Stats);
         Attributes = new BasicAttributes(fs, Stats);
-        Eas = new FileEas(fs, _ids, Stats, Security);
+        Eas = new FileEas(fs, ids, Stats, Security);
         Mapped = new MappedWrites(fs, options, _open, Events, Sections);
         Contents = new FileContents(fs, options, metadata, _open, _waiters, Events, Recalls, Stats, Streams, Mapped);
         Lister = new DirectoryLister(fs, names, Stats);
-        var planner = new InodePlanner(_ids, Security);
+        var planner = new InodePlanner(ids, Security);
         ReparsePoints = new ReparsePoints(
             fs, options, names, paths, metadata, _open, Stats, streamStore, planner, Security, binder);
         HardLinks = new HardLinks(fs, options, names, paths, _open, Events);
@@ -176,12 +174,6 @@ internal sealed class WinFspOperations : IDisposable
 
     /// <summary>Control of the system cache, for agents that do not call through an open file.</summary>
     public IPageCacheControl Caches => Controls.CachesFor(agent: null);
-
-    /// <summary>The ID mappings from the domain's directory service.</summary>
-    public DirectoryIds Directory
-    {
-        set => _ids.Directory = value;
-    }
 
     /// <summary>Returns whether a process is still running.</summary>
     public Func<int, bool> IsRunning

@@ -1,7 +1,5 @@
 using System;
 using System.Collections.Immutable;
-using System.Threading;
-using System.Threading.Tasks;
 using ScoutFs.Driver.WinFsp.Names;
 using ScoutFs.Driver.WinFsp.Security;
 
@@ -56,19 +54,8 @@ public sealed record WinFspOptions
     /// <summary>Where Linux nodes mount the volume, for absolute symlinks; null: unknown.</summary>
     public string? SymlinkRoot { get; init; }
 
-    /// <summary>The host's domain, "S-1-5-21-a-b-c"; null: none.</summary>
-    public string? DomainSid { get; init; }
-
-    /// <summary>Explicit mappings from SIDs to UIDs and GIDs.</summary>
-    public ImmutableArray<IdMapEntry> Ids { get; init; } = [];
-
-    /// <summary>Takes UIDs and GIDs from the domain's directory service.</summary>
-    public bool UsesDirectoryIds { get; init; }
-
-    /// <summary>Reads the mappings from the directory service. May throw a <see cref="WinFspException"/> with a
-    /// user-facing message.</summary>
-    public Func<CancellationToken, Task<DirectoryIds>> ReadDirectory { get; init; } =
-        static _ => Task.FromResult(DirectoryIds.None);
+    /// <summary>Maps SIDs to UIDs and GIDs; null: the default map of a host without a domain.</summary>
+    public CurrentIdMap? Ids { get; init; }
 
     /// <summary>Maximum entries of a directory for case-insensitive lookup. In larger directories, names must match
     /// exactly.</summary>

@@ -25,7 +25,7 @@ internal static class CliCommandGroups
         ("Mounted volume commands",
             [
                 "up", "mount", "umount", "status", "top", "df", "statfs", "counters", "resize-devices", "link",
-                "mount-options", "scrub", "accept", "trim", "selftest",
+                "mount-options", "scrub", "accept", "trim", "id-map", "selftest",
             ]),
         ("Cluster commands", ["cluster", "cert", "fence", "reservation", "linux-nodes", "single-writer"]),
         ("Archive interface commands",

@@ -6,11 +6,11 @@ namespace ScoutFs.PowerShell.Offline;
 /// <summary>Get-ScoutFsIdMap.</summary>
 [Cmdlet(VerbsCommon.Get, "ScoutFsIdMap")]
 [OutputType(typeof(IdMapEntry))]
-[System.ComponentModel.Description(
-    "Shows the UIDs and GIDs that Windows users and groups are mapped to. The volume must not be mounted.")]
-[Example("Get-ScoutFsIdMap $meta $data | Where-Object Kind -eq Group", "List the mapped groups")]
+[System.ComponentModel.Description("Shows the UIDs and GIDs that Windows users and groups are mapped to.")]
+[Example("Get-ScoutFsIdMap | Where-Object Kind -eq Group", "List the mapped groups")]
+[Example("Get-ScoutFsIdMap $meta $data", "List the mappings of an unmounted volume")]
 public sealed class GetIdMapCommand : IdMapCmdlet
 {
     /// <inheritdoc/>
-    protected override void Run() => Change(null, null);
+    protected override void Run() => WriteObject(Change(null).Table, enumerateCollection: true);
 }

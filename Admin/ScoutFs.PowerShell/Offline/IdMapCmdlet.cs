@@ -1,30 +1,50 @@
 using System.Linq;
 using System.Management.Automation;
 using ScoutFs.PowerShell.Shared;
+using ScoutFs.PowerShell.Volumes;
 
 namespace ScoutFs.PowerShell.Offline;
 
 /// <summary>A cmdlet for a volume's mapping of Windows SIDs to UIDs and GIDs.</summary>
-public abstract class IdMapCmdlet : ScoutFsCmdlet
+public abstract class IdMapCmdlet : VolumeCmdlet
 {
     /// <summary>Metadata device.</summary>
-    [Parameter(Mandatory = true, Position = 0)]
-    [SameAs("volume windows META")]
+    [Parameter(Position = 0, HelpMessage = "Metadata device or image file, if the volume is not mounted.")]
+    [ValidateNotNullOrEmpty]
     public string MetaDevice { get; set; } = "";
 
     /// <summary>Data device.</summary>
-    [Parameter(Mandatory = true, Position = 1)]
-    [SameAs("volume windows DATA")]
+    [Parameter(Position = 1, HelpMessage = "Data device or image file, if the volume is not mounted.")]
+    [ValidateNotNullOrEmpty]
     public string DataDevice { get; set; } = "";
 
-    /// <summary>Runs the command and writes the resulting mappings.</summary>
-    /// <param name="sid">The SID to show; null for all.</param>
-    /// <param name="option">The option that makes a change; null for none.</param>
-    private protected void Change(string? sid, string? option)
+    /// <summary>The volume, for messages.</summary>
+    private protected string Target => MetaDevice.Length == 0 && Volume is null
+        ? "the mounted volume"
+        : $"the volume on {Volume ?? MetaDevice}";
+
+    /// <summary>Makes a change through the volume's node or on its devices, and returns the result.</summary>
+    /// <param name="option">The change as an option of "volume windows"; null for none.</param>
+    /// <param name="request">The same change as the fields of an IdMapChange.</param>
+    private protected (string Source, IdMapEntry[] Table) Change(
+        string? option, params (string Name, object? Value)[] request)
     {
+        if (MetaDevice.Length + DataDevice.Length == 0)
+        {
+            var reply = Call("SetIdMap", Volume, request).ToList()[0]["answer"];
+            if (reply["warning"].Text.Length > 0)
+                WriteWarning(reply["warning"].Text);
+            return (reply["source"].Text, [.. reply["accounts"].Items.Select(entry => new IdMapEntry(entry))]);
+        }
+
+        if (MetaDevice.Length == 0 || DataDevice.Length == 0 || Volume is not null)
+        {
+            throw new ScoutFsException(
+                "Invalid", "Specify either -Volume for a mounted volume, or both devices of an unmounted one.");
+        }
+
         var settings = RunCommand(
             "volume", "windows", "--json", option, "--", ResolveDevice(MetaDevice), ResolveDevice(DataDevice));
-        var entries = settings["numbers"].Items.Select(entry => new IdMapEntry(entry));
-        WriteObject(entries.Where(entry => sid is null || entry.Sid == sid).ToList(), enumerateCollection: true);
+        return (settings["ids"].Text, [.. settings["numbers"].Items.Select(entry => new IdMapEntry(entry))]);
     }
 }

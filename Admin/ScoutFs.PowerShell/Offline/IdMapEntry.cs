@@ -5,11 +5,11 @@ namespace ScoutFs.PowerShell.Offline;
 /// <summary>The mapping of a Windows user or group to a UID or GID.</summary>
 public sealed class IdMapEntry
 {
-    /// <summary>Reads one of <c>volume windows --json</c>.</summary>
+    /// <summary>Reads one of <c>volume windows --json</c>, or a MappedAccount.</summary>
     internal IdMapEntry(Json entry)
     {
         Sid = entry["sid"].Text;
-        Kind = entry["is_group"].IsTrue ? "Group" : "User";
+        Kind = entry["is_group"].IsTrue || entry["isGroup"].IsTrue ? "Group" : "User";
         Id = (uint)entry["id"].Number;
     }
 

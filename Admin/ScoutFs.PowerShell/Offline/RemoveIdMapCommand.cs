@@ -5,9 +5,8 @@ namespace ScoutFs.PowerShell.Offline;
 
 /// <summary>Remove-ScoutFsIdMap.</summary>
 [Cmdlet(VerbsCommon.Remove, "ScoutFsIdMap", SupportsShouldProcess = true)]
-[System.ComponentModel.Description(
-    "Removes the UID or GID mapping of a Windows user or group. The volume must not be mounted.")]
-[Example("Remove-ScoutFsIdMap $meta $data S-1-5-21-1-2-3-1104", "Unmap a user; its files lose their Windows owner")]
+[System.ComponentModel.Description("Removes the UID or GID mapping of a Windows user or group.")]
+[Example("Remove-ScoutFsIdMap -Sid S-1-5-21-1-2-3-1104", "Unmap a user; its Linux files lose their Windows owner")]
 public sealed class RemoveIdMapCommand : IdMapCmdlet
 {
     /// <summary>The SID.</summary>
@@ -18,7 +17,7 @@ public sealed class RemoveIdMapCommand : IdMapCmdlet
     /// <inheritdoc/>
     protected override void Run()
     {
-        if (ShouldProcess(Sid, $"Remove the ID mapping from the volume on {MetaDevice}"))
-            Change(Sid, $"--forget={Sid}");
+        if (ShouldProcess(Sid, $"Remove the ID mapping from {Target}"))
+            _ = Change($"--forget={Sid}", ("forget", new[] { Sid }));
     }
 }

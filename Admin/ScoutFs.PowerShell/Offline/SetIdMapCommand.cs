@@ -1,3 +1,4 @@
+using System.Linq;
 using System.Management.Automation;
 using ScoutFs.PowerShell.Shared;
 
@@ -7,9 +8,9 @@ namespace ScoutFs.PowerShell.Offline;
 [Cmdlet(VerbsCommon.Set, "ScoutFsIdMap", SupportsShouldProcess = true, DefaultParameterSetName = "Uid")]
 [OutputType(typeof(IdMapEntry))]
 [System.ComponentModel.Description(
-    "Maps a Windows user or group to the UID or GID that it has on Linux. The volume must not be mounted. Nodes use "
-    + "the mapping from their next mount.")]
-[Example("Set-ScoutFsIdMap $meta $data S-1-5-21-1-2-3-1104 -Uid 1000", "Map a Windows user to UID 1000")]
+    "Maps a Windows user or group to the UID or GID that it has on Linux. All mounted Windows nodes apply the "
+    + "mapping at once.")]
+[Example("Set-ScoutFsIdMap -Sid S-1-5-21-1-2-3-1104 -Uid 1000", "Map a Windows user to UID 1000")]
 public sealed class SetIdMapCommand : IdMapCmdlet
 {
     /// <summary>The SID.</summary>
@@ -30,7 +31,10 @@ public sealed class SetIdMapCommand : IdMapCmdlet
     {
         bool isGroup = ParameterSetName == "Gid";
         uint id = isGroup ? Gid : Uid;
-        if (ShouldProcess(Sid, $"Map to ID {id} in the volume on {MetaDevice}"))
-            Change(Sid, $"--{(isGroup ? "group" : "user")}={Sid}={id}");
+        if (!ShouldProcess(Sid, $"Map to ID {id} in {Target}"))
+            return;
+        string kind = isGroup ? "group" : "user";
+        var (_, table) = Change($"--{kind}={Sid}={id}", (kind + "s", new[] { $"{Sid}={id}" }));
+        WriteObject(table.Where(entry => entry.Sid == Sid), enumerateCollection: true);
     }
 }

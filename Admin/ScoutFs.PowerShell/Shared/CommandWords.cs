@@ -20,6 +20,7 @@ public static class CommandWords
         Word("\"status\"", "Get-ScoutFsVolume"),
         Word("\"umount\"", "Dismount-ScoutFsVolume"),
         Word(" Omit --forget\\.", ""),
+        Word(Program + " id-map --ids\"?", "Set-ScoutFsIdSource"),
         Word(Program + " cluster init\"?", "Initialize-ScoutFsCluster"),
         Word(Program + " cluster join\"?", "Join-ScoutFsCluster"),
         Word(Program + " cluster thaw\"?", "Resume-ScoutFsVolume"),

@@ -13,8 +13,8 @@ namespace ScoutFs.Cluster.Changes;
 /// </summary>
 internal static class MixedRequests
 {
-    /// <summary>Answers for a kernel-module node, which has neither a certificate nor settings to apply, with an empty
-    /// text. Asks a user-mode node directly if that is possible.</summary>
+    /// <summary>Answers for a kernel-module node, which has neither a certificate nor settings to apply. Asks a
+    /// user-mode node directly if that is possible.</summary>
     /// <param name="node">The requesting node.</param>
     /// <param name="request">A request whose first number is the rid of another mount.</param>
     /// <param name="refusal">The refusal of a user-mode leader; null under a kernel-module leader.</param>
@@ -38,7 +38,7 @@ internal static class MixedRequests
             ? QuorumSnapshot.HasLinux(block)
             : await node.Admission.MayTalkAsync(request.First, address, cancellationToken);
         if (isLinux)
-            return AdminMessage.Done();
+            return AdminMessage.Done(request.Kind == AdminKind.ReloadSettings ? request.Text : "");
         if (refusal is not null)
             return refusal;
         if (!hasSlot)

@@ -45,6 +45,8 @@ public enum AdminKind
 
     /// <summary>Apply the settings that the volume stores. The leader forwards this kind and all later ones to the
     /// mount whose rid is the first number.</summary>
+    /// <remarks>If the text names the ID map's xattr, the mount applies the ID mapping instead, and responds with the
+    /// same text. Releases before 1.3.0 ignore the text.</remarks>
     ReloadSettings = 64,
 
     /// <summary>Check that the node could use these stored options.</summary>

@@ -13,7 +13,7 @@ namespace ScoutFs.Driver.WinFsp.Metadata;
 
 /// <summary>Reads and sets the security descriptors of files.</summary>
 internal sealed class FileDescriptors(
-    FileSystem fs, WindowsMetadataCache metadata, IdMap ids, WinFspEvents events, FileStats stats)
+    FileSystem fs, WindowsMetadataCache metadata, CurrentIdMap ids, WinFspEvents events, FileStats stats)
 {
     /// <summary>The largest descriptor that is stored.</summary>
     public const int MaxDescriptorBytes = 16 << 10;
@@ -31,7 +31,7 @@ internal sealed class FileDescriptors(
 
     private readonly FileSystem _fs = fs;
     private readonly WindowsMetadataCache _metadata = metadata;
-    private readonly IdMap _ids = ids;
+    private readonly CurrentIdMap _ids = ids;
     private readonly WinFspEvents _events = events;
     private readonly FileStats _stats = stats;
 
@@ -87,7 +87,7 @@ internal sealed class FileDescriptors(
     /// <summary>Reports each owner without a UID once. Only the descriptor then records who owns the file.</summary>
     public void CheckOwner(SecurityParts parts)
     {
-        if (parts.Owner.IsEmpty || _ids.UserOf(parts.Owner) is not null)
+        if (parts.Owner.IsEmpty || _ids.Value.UserOf(parts.Owner) is not null)
             return;
         string sid = Sid.ToText(parts.Owner);
         lock (_strangers)
@@ -137,17 +137,17 @@ internal sealed class FileDescriptors(
         const uint writeOfOthers = 0x12;
         if (InodeAccess.IsSymlink(item))
             item.Mode = item.Mode & ~writeOfOthers;
+        var map = _ids.Value;
         if (!accessAcl.IsEmpty || !defaultAcl.IsEmpty)
-            return PosixDescriptor.Make(item, accessAcl, defaultAcl, _ids, former);
+            return PosixDescriptor.Make(item, accessAcl, defaultAcl, map, former);
 
         // Most files of a volume have one of a few owners and modes.
         var key = (item.Uid.Value, item.Gid.Value, item.Mode.Value, former);
         ref var slot = ref _descriptors[key.GetHashCode() & (_descriptors.Length - 1)];
         var known = Volatile.Read(ref slot);
-        var directory = _ids.Directory;
-        if (known is null || known.Key != key || known.Directory != directory)
+        if (known is null || known.Key != key || known.Ids != map)
         {
-            known = new KnownDescriptor(key, directory, PosixDescriptor.Make(item, default, default, _ids, former));
+            known = new KnownDescriptor(key, map, PosixDescriptor.Make(item, default, default, map, former));
             Volatile.Write(ref slot, known);
         }
 
@@ -156,7 +156,7 @@ internal sealed class FileDescriptors(
 
     /// <summary>The descriptor of all files with this owner, group and mode.</summary>
     private sealed record KnownDescriptor(
-        (uint Uid, uint Gid, uint Mode, FormerAccounts? Former) Key, DirectoryIds Directory, byte[] Descriptor);
+        (uint Uid, uint Gid, uint Mode, FormerAccounts? Former) Key, IdMap Ids, byte[] Descriptor);
 
     private NtStatus Merge(
         in InodeItem item,
@@ -180,7 +180,7 @@ internal sealed class FileDescriptors(
         if ((sections & SecuritySections.Owner) != 0)
             CheckOwner(parts);
         merged = parts.ToArray();
-        rights = PosixRights.Of(parts, _ids, InodeAccess.IsDirectory(item));
+        rights = PosixRights.Of(parts, _ids.Value, InodeAccess.IsDirectory(item));
         return merged.Length > MaxDescriptorBytes ? NtStatus.InvalidSecurityDescriptor : NtStatus.Success;
     }
 

@@ -12,13 +12,13 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Driver.WinFsp.Metadata;
 
 /// <summary>Reads and sets the extended attributes of files.</summary>
-internal sealed class FileEas(FileSystem fs, IdMap ids, FileStats stats, FileDescriptors security)
+internal sealed class FileEas(FileSystem fs, CurrentIdMap ids, FileStats stats, FileDescriptors security)
 {
     /// <summary>The xattr that lists the extended attributes with FILE_NEED_EA.</summary>
     public static readonly byte[] NeededXattr = NeededEas.XattrName.ToArray();
 
     private readonly FileSystem _fs = fs;
-    private readonly IdMap _ids = ids;
+    private readonly CurrentIdMap _ids = ids;
     private readonly FileStats _stats = stats;
     private readonly FileDescriptors _security = security;
 
@@ -143,7 +143,7 @@ internal sealed class FileEas(FileSystem fs, IdMap ids, FileStats stats, FileDes
         if (metadata.NtDescriptor is null || !(isDirectory || InodeAccess.IsRegular(item)))
             return true;
         _ = SecurityParts.TryRead(metadata.NtDescriptor, out var parts);
-        var rights = PosixRights.Of(parts, _ids, isDirectory, item.Gid);
+        var rights = PosixRights.Of(parts, _ids.Value, isDirectory, item.Gid);
         return rights.Uid != item.Uid || rights.Permissions != (item.Mode & FileMode.PermissionMask);
     }
 

@@ -11,11 +11,11 @@ using ScoutFs.Volume.Inodes;
 namespace ScoutFs.Driver.WinFsp.Metadata;
 
 /// <summary>Computes the owner, mode and xattrs of new inodes.</summary>
-internal sealed class InodePlanner(IdMap ids, FileDescriptors security)
+internal sealed class InodePlanner(CurrentIdMap ids, FileDescriptors security)
 {
     private static readonly byte[] LinkKindXattr = ReparsePoint.LinkKindXattrName.ToArray();
 
-    private readonly IdMap _ids = ids;
+    private readonly CurrentIdMap _ids = ids;
     private readonly FileDescriptors _security = security;
 
     private readonly NewPermissions?[] _newRights = new NewPermissions?[64];
@@ -103,14 +103,14 @@ internal sealed class InodePlanner(IdMap ids, FileDescriptors security)
         hash.AddBytes(descriptor);
         ref var slot = ref _newRights[hash.ToHashCode() & (_newRights.Length - 1)];
         var known = Volatile.Read(ref slot);
-        var directory = _ids.Directory;
-        if (known is not null && known.AreOf(descriptor, type, groupId, linux, directory))
+        var map = _ids.Value;
+        if (known is not null && known.AreOf(descriptor, type, groupId, linux, map))
             return known;
         if (!SecurityParts.TryRead(descriptor, out var parts) || descriptor.Length > FileDescriptors.MaxDescriptorBytes)
             return null;
         _security.CheckOwner(parts);
         bool isSymlink = type == FileMode.Symlink;
-        var rights = PosixRights.Of(parts, _ids, type == FileMode.Directory, groupId);
+        var rights = PosixRights.Of(parts, map, type == FileMode.Directory, groupId);
         var wanted = new InodeItem
         {
             Uid = linux.Uid ?? rights.Uid,
@@ -126,7 +126,7 @@ internal sealed class InodePlanner(IdMap ids, FileDescriptors security)
         byte[] accessAcl = isSymlink || linux.Mode is not null ? [] : rights.AccessAcl ?? [];
         byte[] defaultAcl = rights.DefaultAcl ?? [];
         bool saysMore = !_security.IsImplied(item, accessAcl, defaultAcl, descriptor);
-        known = new NewPermissions(descriptor.ToArray(), type, groupId, linux, directory)
+        known = new NewPermissions(descriptor.ToArray(), type, groupId, linux, map)
         {
             Uid = wanted.Uid,
             Gid = wanted.Gid,

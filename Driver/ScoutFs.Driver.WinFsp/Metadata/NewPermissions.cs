@@ -10,9 +10,9 @@ namespace ScoutFs.Driver.WinFsp.Metadata;
 /// <param name="Type">Type of the inodes.</param>
 /// <param name="GroupId">GID inherited from a setgid directory, or null.</param>
 /// <param name="Linux">The WSL attributes that the application specified.</param>
-/// <param name="Directory">The directory service mappings that were used.</param>
+/// <param name="Ids">The ID map that was used.</param>
 internal sealed record NewPermissions(
-    byte[] Descriptor, uint Type, uint? GroupId, LinuxAttributes Linux, DirectoryIds Directory)
+    byte[] Descriptor, uint Type, uint? GroupId, LinuxAttributes Linux, IdMap Ids)
 {
     /// <summary>Owner.</summary>
     public required uint Uid { get; init; }
@@ -38,7 +38,7 @@ internal sealed record NewPermissions(
 
     /// <summary>Whether this result was computed from the same inputs.</summary>
     public bool AreOf(
-        ReadOnlySpan<byte> descriptor, uint type, uint? groupId, in LinuxAttributes linux, DirectoryIds directory) =>
-        Type == type && GroupId == groupId && Linux == linux && Directory == directory
+        ReadOnlySpan<byte> descriptor, uint type, uint? groupId, in LinuxAttributes linux, IdMap ids) =>
+        Type == type && GroupId == groupId && Linux == linux && Ids == ids
         && descriptor.SequenceEqual(Descriptor);
 }

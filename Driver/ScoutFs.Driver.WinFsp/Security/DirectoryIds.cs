@@ -31,9 +31,10 @@ public sealed class DirectoryIds
     /// <exception cref="ArgumentException">A SID is malformed.</exception>
     public DirectoryIds(IEnumerable<IdMapEntry> entries, IEnumerable<TrustedDomain> domains)
     {
+        (Entries, Domains) = ([.. entries], [.. domains]);
         var ids = new Dictionary<(string, bool), uint>();
         var sids = new Dictionary<(uint, bool), byte[]>();
-        foreach (var entry in entries)
+        foreach (var entry in Entries)
         {
             byte[] sid = Sid.Parse(entry.Sid);
             if (sids.TryAdd((entry.Id, entry.IsGroup), sid))
@@ -44,7 +45,7 @@ public sealed class DirectoryIds
         _sids = sids.ToFrozenDictionary();
 
         // An offset that would overlap the reserved IDs is replaced by one that Windows never assigns.
-        _domains = [.. domains.Select(static domain => (
+        _domains = [.. Domains.Select(static domain => (
             Sid.Parse(domain.Sid), domain.Offset < MinOffset ? OffsetOfOthers : domain.Offset))];
     }
 
@@ -57,6 +58,12 @@ public sealed class DirectoryIds
         var sid = Sid.Take(bytes);
         return sid.Length == bytes.Length && !sid.IsEmpty ? Sid.ToText(sid) : null;
     }
+
+    /// <summary>The users and groups that the mappings were built from.</summary>
+    public ImmutableArray<IdMapEntry> Entries { get; }
+
+    /// <summary>The trusted domains that they were built from.</summary>
+    public ImmutableArray<TrustedDomain> Domains { get; }
 
     /// <summary>Number of users and groups with explicit IDs.</summary>
     public int Count => _sids.Count;

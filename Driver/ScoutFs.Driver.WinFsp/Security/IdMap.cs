@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.Collections.Immutable;
 
 namespace ScoutFs.Driver.WinFsp.Security;
 
@@ -12,13 +11,13 @@ public readonly record struct IdMapEntry(string Sid, uint Id, bool IsGroup);
 
 /// <summary>Maps between Windows SIDs and the UIDs and GIDs of the volume.</summary>
 /// <remarks>
-/// The explicit table takes precedence, then the directory service. Other IDs are computed with Cygwin's scheme, so
-/// that tools agree: domain accounts start at 0x100000. A SID without an ID belongs to a local account, and only the
-/// stored security descriptor identifies it. An ID without a SID maps to S-1-22-1-uid or S-1-22-2-gid, as in Samba.
-/// <para>Well-known SIDs get IDs, but these IDs do not lead back to them, because Linux uses them for unrelated
+/// The explicit table takes precedence, then the directory service, then the ranges of the <see cref="IdSource"/>. A
+/// SID without an ID belongs to a local account, and only the stored security descriptor identifies it. An ID without a
+/// SID maps to S-1-22-1-uid or S-1-22-2-gid, as in Samba.
+/// <para>Well-known SIDs get Cygwin's IDs, which do not lead back to them, because Linux uses them for unrelated
 /// accounts: GID 4 is adm, and S-1-5-4 is every interactive user. The exceptions are UID 0, GID 544 and a file's
 /// <see cref="FormerAccounts"/>.</para>
-/// Thread-safe.
+/// Immutable.
 /// </remarks>
 internal sealed class IdMap
 {
@@ -28,8 +27,6 @@ internal sealed class IdMap
     /// <summary>The UID and GID that Windows nodes store for Administrators.</summary>
     public const uint Administrators = 544;
 
-    private const uint DomainOffset = 0x100000;
-
     // Well-known SIDs, which are the same on every host.
     private const uint MaxWellKnown = 0x200;
     private const uint OtherOrganization = 1000;
@@ -37,29 +34,26 @@ internal sealed class IdMap
     private const int Builtin = 32;
     private const int Domains = 21;
 
-    private readonly ImmutableArray<(byte[] Sid, uint Id, bool IsGroup)> _table;
-    private readonly byte[] _domain;
-    private volatile DirectoryIds _directory = DirectoryIds.None;
+    private readonly DirectoryIds _table;
+    private readonly IdRange[] _ranges;
+
+    // The range of the default source, which has given files their IDs until the volume got another source.
+    private readonly IdRange[] _defaultRanges;
 
     /// <summary>Creates the map.</summary>
     /// <param name="table">The explicit mappings.</param>
     /// <param name="domainSid">The host's domain, "S-1-5-21-a-b-c"; null if there is none.</param>
+    /// <param name="source">The source of other domain accounts' IDs; null: the default.</param>
     /// <exception cref="ArgumentException">A SID is malformed.</exception>
-    public IdMap(IEnumerable<IdMapEntry> table, string? domainSid)
+    public IdMap(IEnumerable<IdMapEntry> table, string? domainSid, IdSource? source = null)
     {
-        var entries = ImmutableArray.CreateBuilder<(byte[], uint, bool)>();
-        foreach (var entry in table)
-            entries.Add((Sid.Parse(entry.Sid), entry.Id, entry.IsGroup));
-        _table = entries.ToImmutable();
-        _domain = domainSid is null ? [] : Sid.Parse(domainSid);
+        _table = new DirectoryIds(table, []);
+        _defaultRanges = IdSource.Computed.RangesOf(domainSid);
+        _ranges = source?.RangesOf(domainSid) ?? _defaultRanges;
     }
 
-    /// <summary>The mappings from the domain's directory service. They are refreshed periodically.</summary>
-    public DirectoryIds Directory
-    {
-        get => _directory;
-        set => _directory = value;
-    }
+    /// <summary>The mappings from the domain's directory service.</summary>
+    public DirectoryIds Directory { get; init; } = DirectoryIds.None;
 
     /// <summary>Returns the SID of a UID.</summary>
     /// <param name="uid">The UID.</param>
@@ -118,35 +112,34 @@ internal sealed class IdMap
     private static bool IsSambas(ReadOnlySpan<byte> sid, uint kind) =>
         Sid.AuthorityOf(sid) == 22 && Sid.CountOf(sid) == 2 && Sid.NumberOf(sid, 0) == kind;
 
-    private byte[]? Find(uint id, bool isGroup)
+    // A range may include 65534, which the files of all unmapped accounts have. No account gets that ID.
+    private static uint? IdIn(IdRange[] ranges, ReadOnlySpan<byte> sid)
     {
-        foreach (var entry in _table)
+        foreach (var range in ranges)
         {
-            if (entry.Id == id && entry.IsGroup == isGroup)
-                return entry.Sid;
+            if (range.IdOf(sid) is { } id and not Nobody)
+                return id;
         }
 
-        return _directory.SidOf(id, isGroup);
+        return null;
     }
 
-    private uint? Find(ReadOnlySpan<byte> sid, bool isGroup)
-    {
-        foreach (var entry in _table)
-        {
-            if (entry.IsGroup == isGroup && sid.SequenceEqual(entry.Sid))
-                return entry.Id;
-        }
+    private byte[]? Find(uint id, bool isGroup) => _table.SidOf(id, isGroup) ?? Directory.SidOf(id, isGroup);
 
-        return _directory.IdOf(sid, isGroup);
-    }
+    private uint? Find(ReadOnlySpan<byte> sid, bool isGroup) =>
+        _table.IdOf(sid, isGroup) ?? Directory.IdOf(sid, isGroup);
 
     private byte[]? Compute(uint id, ReadOnlySpan<byte[]> former)
     {
-        if (id is >= DomainOffset and < uint.MaxValue && _domain.Length > 0)
-            return Sid.WithNumber(_domain, id - DomainOffset);
+        foreach (var range in _ranges)
+        {
+            if (id != Nobody && range.SidOf(id) is { } sid)
+                return sid;
+        }
+
         foreach (byte[] sid in former)
         {
-            if (Compute(sid) == id)
+            if ((IdIn(_defaultRanges, sid) ?? Compute(sid)) == id)
                 return sid;
         }
 
@@ -162,7 +155,7 @@ internal sealed class IdMap
         uint first = Sid.NumberOf(sid, 0);
         uint last = Sid.NumberOf(sid, count - 1);
         if (authority == 5 && first == Domains)
-            return Sid.IsInDomain(sid, _domain) && last < uint.MaxValue - DomainOffset ? DomainOffset + last : null;
+            return IdIn(_ranges, sid);
         return (authority, count) switch
         {
             (5, 1) when last < MaxWellKnown || last == OtherOrganization => last,

@@ -137,6 +137,10 @@ internal sealed class NodeAdminService(VolumeNode node, TimeProvider time) : Nod
         RunAsync(() => SingleWriterSetting.ChangeAsync(node.Mount?.FileSystem, request, context.CancellationToken));
 
     /// <inheritdoc/>
+    public override Task<IdMapReply> SetIdMap(IdMapChange request, ServerCallContext context) =>
+        RunAsync(() => IdMapSetting.ChangeAsync(node, request, context.CancellationToken));
+
+    /// <inheritdoc/>
     public override async Task ListLocks(
         LocksRequest request, IServerStreamWriter<LocksPiece> responseStream, ServerCallContext context)
     {

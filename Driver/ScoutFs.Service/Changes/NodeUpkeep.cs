@@ -56,6 +56,9 @@ internal sealed class NodeUpkeep
     /// <summary>The node's fence method.</summary>
     public required FenceMethod Fence { get; init; }
 
+    /// <summary>Has the front end apply the stored ID mapping. It is set before the front end starts.</summary>
+    public Func<CancellationToken, Task> ReloadIds { get; set; } = static _ => Task.CompletedTask;
+
     /// <summary>A message if the certificate has expired; otherwise null.</summary>
     public string? Expiry => _credentials?.ExpiresAt < _time.GetUtcNow() ? _credentials.Warning : null;
 
@@ -117,6 +120,9 @@ internal sealed class NodeUpkeep
     {
         switch (request.Kind)
         {
+            case AdminKind.ReloadSettings when request.Text == SettingNames.IdMap:
+                await ReloadIds(stop);
+                return AdminMessage.Done(request.Text);
             case AdminKind.ReloadSettings:
                 await ReloadAsync(stop);
                 return AdminMessage.Done();

@@ -36,14 +36,22 @@ internal static class SettingChanges
     /// <exception cref="NodeException">A node has not confirmed it.</exception>
     public static async Task PublishAsync(ClusterNode node, CancellationToken cancellationToken)
     {
-        var mounts = (await ClusterView.ListSessionsAsync(node, cancellationToken)).Sessions;
-        var responses = await Task.WhenAll(mounts.Select(mount => node.Changes.RequestWithRetriesAsync(
-            new(AdminKind.ReloadSettings, mount.Rid), cancellationToken))).WaitAsync(cancellationToken);
-        if (Array.Find(responses, static response => !response.IsDone) is { } refusal)
+        var responses = await RequestReloadAsync(node, "", cancellationToken);
+        if (Array.Find(responses, static one => !one.Response.IsDone).Response is { } refusal)
         {
             throw new NodeException(
                 $"The change is stored, but not every node has confirmed it. {refusal.Text} Do not rely on it yet. "
                 + "Check the nodes with \"scoutfs status\", and repeat the command.");
         }
+    }
+
+    /// <summary>Sends <see cref="AdminKind.ReloadSettings"/> with a text to every mount.</summary>
+    public static async Task<(string Address, AdminMessage Response)[]> RequestReloadAsync(
+        ClusterNode node, string text, CancellationToken cancellationToken)
+    {
+        var mounts = (await ClusterView.ListSessionsAsync(node, cancellationToken)).Sessions;
+        var responses = await Task.WhenAll(mounts.Select(mount => node.Changes.RequestWithRetriesAsync(
+            new(AdminKind.ReloadSettings, mount.Rid, Text: text), cancellationToken))).WaitAsync(cancellationToken);
+        return [.. mounts.Select(static mount => mount.Address).Zip(responses)];
     }
 }

@@ -6,6 +6,7 @@ using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Driver;
 using ScoutFs.Hosting;
 using ScoutFs.Service.Configuration;
+using ScoutFs.Service.Windows;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Lifecycle;
@@ -42,6 +43,9 @@ internal interface IFrontEnd : IAsyncDisposable
 
     /// <summary>A problem that applications may not have seen, for the status; null if there is none.</summary>
     string? Notice => null;
+
+    /// <summary>Maintains the mapping of Windows accounts; null on other systems.</summary>
+    IdMapUpkeep? Ids => null;
 
     /// <summary>Resolves a path from the root without following symbolic links. Components are names as the OS shows
     /// them, separated by "/".</summary>

@@ -226,6 +226,7 @@ internal sealed class VolumeNode : IAsyncDisposable
                 node.Mount.AddLoop(token => WaitPublisher.RunAsync(member, _time, token));
             }
 
+            _claim.Upkeep?.ReloadIds = ReloadIdsAsync;
             IFrontEnd frontEnd;
             try
             {
@@ -238,6 +239,8 @@ internal sealed class VolumeNode : IAsyncDisposable
             }
 
             Volatile.Write(ref _frontEnd, frontEnd);
+            if (frontEnd.Ids is { } ids)
+                node.Mount.AddLoop(ids.RunAsync);
             _state.Set(NodeState.Mounted, "");
             ListenTo(node);
             if (_log.IsEnabled(LogLevel.Information))
@@ -347,6 +350,12 @@ internal sealed class VolumeNode : IAsyncDisposable
 
         _log.OptionChanged(name, value);
     }
+
+    /// <summary>Has the front end apply the stored ID mapping.</summary>
+    /// <exception cref="NodeException">It cannot, or it is starting and may have read the previous one.</exception>
+    public Task ReloadIdsAsync(CancellationToken cancellationToken) => Mounted is (_, var frontEnd)
+        ? frontEnd.Ids?.ReloadAsync(cancellationToken) ?? Task.CompletedTask
+        : throw new NodeException($"{_plan.MountPoint} is still mounting.");
 
     /// <inheritdoc cref="MountClaim.ConfirmFenceAsync"/>
     public Task ConfirmFenceAsync(ulong rid, CancellationToken cancellationToken) =>

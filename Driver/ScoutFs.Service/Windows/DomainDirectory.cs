@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Diagnostics.CodeAnalysis;
 using System.DirectoryServices.Protocols;
 using System.Globalization;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.WinFsp;
@@ -25,9 +26,11 @@ internal static class DomainDirectory
 
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>Reads all IDs from a server of this host's domain, as the current account.</summary>
+    /// <summary>Reads all IDs from a domain controller, as the current account.</summary>
+    /// <param name="server">Its name; null: any of this host's domain.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="WinFspException">They cannot be read.</exception>
-    public static async Task<DirectoryIds> ReadAsync(CancellationToken cancellationToken)
+    public static async Task<DirectoryIds> ReadAsync(string? server, CancellationToken cancellationToken)
     {
         try
         {
@@ -35,7 +38,7 @@ internal static class DomainDirectory
             return await Task.Run(
                 () =>
                 {
-                    using var connection = new LdapConnection(new LdapDirectoryIdentifier((string?)null))
+                    using var connection = new LdapConnection(new LdapDirectoryIdentifier(server))
                     {
                         AuthType = AuthType.Negotiate,
                         Timeout = WaitTimeout,
@@ -50,15 +53,15 @@ internal static class DomainDirectory
 
                     return Read(connection, cancellationToken);
                 },
-                cancellationToken);
+                cancellationToken).WaitAsync(cancellationToken);
         }
         catch (Exception exception) when (exception is DirectoryException or TypeInitializationException
             or DllNotFoundException)
         {
             throw new WinFspException(
-                $"Cannot read UIDs and GIDs from the directory of the domain ({exception.Message}). Try again when a "
-                + "domain controller is reachable, or stop using the directory with "
-                + "\"scoutfs volume windows --ids computed\".");
+                $"Cannot read UIDs and GIDs from the directory of the domain ({exception.Message}). Make a domain "
+                + "controller reachable, or select another source with \"scoutfs id-map --ids\" or, if the volume is "
+                + "unmounted, \"scoutfs volume windows --ids\".");
         }
     }
 
@@ -97,7 +100,9 @@ internal static class DomainDirectory
             }
         }
 
-        return new DirectoryIds(entries, domains);
+        // Domain controllers differ in their order. If accounts share an ID, the lowest RID gets it on every node.
+        var ordered = entries.OrderBy(static one => one.Sid.Length).ThenBy(one => one.Sid, StringComparer.Ordinal);
+        return new DirectoryIds(ordered, domains);
     }
 
     private static IEnumerable<SearchResultEntry> Search(

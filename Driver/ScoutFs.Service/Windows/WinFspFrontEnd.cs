@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.IO;
 using System.Runtime.CompilerServices;
 using System.Runtime.Versioning;
 using System.Threading;
@@ -8,7 +9,9 @@ using Microsoft.Extensions.Logging;
 using ScoutFs.AdminApi;
 using ScoutFs.Driver;
 using ScoutFs.Driver.WinFsp;
+using ScoutFs.Driver.WinFsp.Security;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Hosts;
 using ScoutFs.Platform.Text;
 using ScoutFs.Service.Configuration;
 using ScoutFs.Service.Lifecycle;
@@ -50,7 +53,10 @@ internal sealed class WinFspFrontEnd : IFrontEnd
     public bool IsReadOnly => false;
 
     /// <inheritdoc/>
-    public string? Notice => _mount.Notice;
+    public string? Notice => Ids?.Notice is { } notice ? $"{_mount.Notice} {notice}".TrimStart() : _mount.Notice;
+
+    /// <inheritdoc/>
+    public IdMapUpkeep? Ids { get; init; }
 
     /// <summary>Locates WinFsp. Called once, before a volume is claimed.</summary>
     /// <exception cref="NodeException">It is missing or unsuitable.</exception>
@@ -66,6 +72,14 @@ internal sealed class WinFspFrontEnd : IFrontEnd
     public static async Task<IFrontEnd> StartAsync(
         FileSystem fs, MountConfiguration plan, ILogger log, CancellationToken cancellationToken)
     {
+        string? domain = HostDomain.FindSid();
+        var ids = new CurrentIdMap(domain);
+        var lastKnown = new LastKnownIds(
+            () => Path.Combine(StateDirectory.Prepare("ids"), $"{domain}-{plan.Name}.txt"), log);
+        var upkeep = new IdMapUpkeep(
+            fs, ids, static token => DomainDirectory.ReadAsync(null, token), lastKnown, TimeProvider.System, log);
+        await upkeep.ReloadAsync(cancellationToken);
+
         // A privileged process creates a global drive letter; any other creates one for its logon session. Windows
         // supports this only for local disks, but drives that the service mounts are global anyway.
         bool isForAll = MountPointPath.IsDrive(plan.MountPoint) && Environment.IsPrivilegedProcess
@@ -75,14 +89,13 @@ internal sealed class WinFspFrontEnd : IFrontEnd
             MountPoint = isForAll ? $@"\\.\{plan.MountPoint}" : plan.MountPoint,
             IsShared = plan.Options.IsCluster,
             UsesNotifySessions = WinFspInstallation.Release is { HasFixes: true },
-            DomainSid = HostDomain.FindSid(),
-            ReadDirectory = DomainDirectory.ReadAsync,
+            Ids = ids,
         };
         try
         {
             options = await SharedSettings.ApplyAsync(fs, options, cancellationToken);
             var mount = await WinFspMount.StartAsync(fs, options, log, cancellationToken);
-            return new WinFspFrontEnd(mount, plan.MountPoint);
+            return new WinFspFrontEnd(mount, plan.MountPoint) { Ids = upkeep };
         }
         catch (WinFspException exception)
         {

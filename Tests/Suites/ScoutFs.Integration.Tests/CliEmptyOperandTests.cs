@@ -26,6 +26,7 @@ internal sealed class CliEmptyOperandTests
             ["fence", "DIR", "MOUNT"],
             ["linux-nodes", "DIR", "allow", "ADDRESS"],
             ["single-writer", "DIR"],
+            ["id-map", "DIR"],
             ["reservation", "join", "META", "DATA"],
             ["reservation", "fence", "META", "DATA", "MOUNT", "ADDRESS"],
             ["reservation", "leave", "META", "DATA"],

@@ -131,6 +131,7 @@ internal sealed class CmdletTranscriptTests
             }
             Get-ScoutFsVolumeOption -Volume $mount0 | ForEach-Object { "$($_.Name)=$($_.Value)" }
             (Get-ScoutFsSingleWriter -Volume $mount0).Pattern
+            Get-ScoutFsIdSource -Volume $mount0
             Get-ScoutFsQuotaRule -Volume $mount0 | ForEach-Object { "$_" }
             Get-ScoutFsDataWaiter -Volume $mount0 | ForEach-Object { "$($_.Ino) waits" }
             if (Test-Path $folder/cache) { (Get-ChildItem -Recurse $folder/cache).LastWriteTime.Ticks }

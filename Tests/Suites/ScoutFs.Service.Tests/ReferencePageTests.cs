@@ -58,6 +58,7 @@ internal sealed class ReferencePageTests
         ("File locks", "FileLockStatus"),
         ("Scrub", "ScrubMessages"),
         ("SMB shares", "SmbShares"),
+        ("ID mapping", "IdMapMessages"),
         ("FUSE", "Fuse"),
         ("WinFsp", "WinFspMessages"),
     ];

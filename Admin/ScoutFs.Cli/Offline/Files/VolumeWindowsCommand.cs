@@ -1,16 +1,14 @@
-using System;
-using System.Collections.Generic;
 using System.CommandLine;
-using System.Globalization;
 using System.Linq;
 using System.Text;
-using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Driver.WinFsp;
 using ScoutFs.Driver.WinFsp.Security;
 using ScoutFs.Platform.Text;
+using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Primitives;
 
@@ -40,7 +38,8 @@ internal static class VolumeWindowsCommand
                 "Characters that Windows forbids in names are mapped to private-use characters, by default as in "
                 + "Cygwin and WSL (sfu). Users and groups of the host's domain get UIDs and GIDs without this command. "
                 + "\"whoami /user\" prints a user's SID.",
-                "Nodes read the settings when they mount the volume.",
+                IdMapOptions.SourceNote,
+                "While the volume is mounted, map users and groups with \"scoutfs id-map\".",
                 VolumeMountOperands.MountNote,
             },
         };
@@ -51,24 +50,16 @@ internal static class VolumeWindowsCommand
             HelpName = "MAP",
         };
         _ = names.AcceptOnlyFromAmong("sfu", "sfm");
-        var users = ListOption("--user", "SID=UID", "Map a user's SID to a UID.");
-        var groups = ListOption("--group", "SID=GID", "Map a group's SID to a GID.");
-        var forgotten = ListOption("--forget", "SID", "Remove the mapping of a user or group.");
-        var source = new Option<string?>("--ids")
-        {
-            Description = "Source of IDs for unmapped SIDs: directory (Active Directory) or computed (from the SID). "
-                + "A new volume uses computed.",
-            HelpName = "SOURCE",
-        };
-        _ = source.AcceptOnlyFromAmong("directory", "computed");
+        command.Add(names);
+        var ids = new IdMapOptions(command);
         var label = new Option<string?>("--label")
         {
             Description = "Label of the drives, up to 32 characters. If it is empty, each node uses its own.",
             HelpName = "TEXT",
         };
         var json = CliJson.Option("Print the settings as a JSON object.");
-        foreach (var option in new Option[] { names, users, groups, forgotten, source, label, json })
-            command.Add(option);
+        command.Add(label);
+        command.Add(json);
         command.OnRun((parse, console, cancellationToken) => VolumeMount.RunAsync(
             console,
             operands.Read(parse),
@@ -76,101 +67,56 @@ internal static class VolumeWindowsCommand
                 console,
                 mount,
                 parse.GetValue(names),
-                parse.GetValue(source),
                 parse.GetValue(label),
-                [
-                    .. Lines("user", parse.GetValue(users)),
-                    .. Lines("group", parse.GetValue(groups)),
-                ],
-                parse.GetValue(forgotten) ?? [],
+                ids.Read(parse),
                 parse.GetValue(json),
                 cancellationToken),
             cancellationToken));
         return command;
     }
 
-    private static Option<string[]> ListOption(string name, string form, string description) => new(name)
-    {
-        Description = description,
-        HelpName = form,
-        AllowMultipleArgumentsPerToken = false,
-    };
-
-    private static IEnumerable<string> Lines(string kind, string[]? pairs) =>
-        (pairs ?? []).Select(pair => $"{kind} {pair.Replace('=', ' ')}");
-
     private static async Task<int> RunAsync(
         CliConsole console,
         VolumeMount mount,
         string? names,
-        string? source,
         string? label,
-        string[] added,
-        string[] forgotten,
+        IdMapChange ids,
         bool isJson,
         CancellationToken cancellationToken)
     {
         if (label?.Length > MaxLabelLength)
             throw new VolumeException(FsError.Invalid, $"A label has at most {MaxLabelLength} characters. Shorten it.");
         var old = await ReadAsync(mount, cancellationToken);
-        if (forgotten.FirstOrDefault(sid => !old.Ids.Any(entry => entry.Sid == sid)) is { } unknown)
-        {
-            throw new VolumeException(
-                FsError.NotFound, $"{unknown} has no explicit mapping on this volume. Omit --forget.");
-        }
-
-        string text = IdList.ToText(old.Ids.Where(entry => !forgotten.Contains(entry.Sid)));
-        text = string.Concat(text, string.Concat(added.Select(line => line + "\n")));
-        if (!IdList.TryParse(text, out var ids, out string fault))
-            throw new VolumeException(FsError.Invalid, $"{fault} Nothing was changed.");
-        (string Name, string? Text)[] wanted =
-        [
-            (SettingNames.IdMap, added.Length + forgotten.Length > 0 ? IdList.ToText(ids) : null),
-            (SettingNames.NameMapping, names),
-            (SettingNames.IdSource, source),
-            (SettingNames.Label, label),
-        ];
+        (string Name, string? Text)[] wanted = [(SettingNames.NameMapping, names), (SettingNames.Label, label)];
         SettingChange[] changes =
         [
             .. wanted.Where(static one => one.Text is not null).Select(static one =>
                 new SettingChange(one.Name, one.Text!.Length == 0 ? null : Encoding.UTF8.GetBytes(one.Text))),
         ];
-        mount.Require(await mount.Fs.Settings.ChangeAsync(_ => changes, cancellationToken), "store the settings");
-        var now = await ReadAsync(mount, cancellationToken);
+        IdSettings now = null!;
+        mount.Require(await mount.Fs.Settings.ChangeAsync(Decide, cancellationToken), "store the settings");
+        names ??= old.HasMacNames ? "sfm" : "sfu";
         if (isJson)
-            CliJson.WriteDocument(console, writer => Write(writer, now));
-        else
-            Print(console, now);
-        return 0;
-    }
-
-    private static void Write(Utf8JsonWriter writer, WinFspOptions now)
-    {
-        writer.WriteStartObject();
-        writer.WriteString("name_map", now.HasMacNames ? "sfm" : "sfu");
-        writer.WriteString("ids", now.UsesDirectoryIds ? "directory" : "computed");
-        writer.WriteStartArray("numbers");
-        foreach (var entry in now.Ids)
         {
-            writer.WriteStartObject();
-            writer.WriteString("sid", entry.Sid);
-            writer.WriteBoolean("is_group", entry.IsGroup);
-            writer.WriteNumber("id", entry.Id);
-            writer.WriteEndObject();
+            CliJson.WriteDocument(console, writer =>
+            {
+                writer.WriteStartObject();
+                writer.WriteString("name_map", names);
+                IdMapOptions.Write(writer, now.Source.Text, now.Table);
+                writer.WriteEndObject();
+            });
+            return 0;
         }
 
-        writer.WriteEndArray();
-        writer.WriteEndObject();
-    }
+        CliQuorum.PrintField(console, "name map", names);
+        IdMapOptions.Print(console, now.Source.Text, now.Table);
+        return 0;
 
-    private static void Print(CliConsole console, WinFspOptions now)
-    {
-        CliQuorum.PrintField(console, "name map", now.HasMacNames ? "sfm" : "sfu");
-        CliQuorum.PrintField(console, "ids", now.UsesDirectoryIds ? "directory" : "computed");
-        foreach (var entry in now.Ids)
+        SettingChange[] Decide(StoredSettings stored)
         {
-            string id = entry.Id.ToString(CultureInfo.InvariantCulture);
-            CliQuorum.PrintField(console, entry.IsGroup ? "group" : "user", $"{entry.Sid} is {id}");
+            string? source = ids.HasSource ? ids.Source : null;
+            (now, var edits) = IdSettings.Edit(stored, ids.Users, ids.Groups, ids.Forget, source);
+            return [.. edits, .. changes];
         }
     }
 

@@ -2700,33 +2700,44 @@
       <command:noun>ScoutFsIdMap</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Shows the UIDs and GIDs that Windows users and groups are mapped to. The volume must not be mounted.</maml:para>
+      <maml:para>Shows the UIDs and GIDs that Windows users and groups are mapped to.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Get-ScoutFsIdMap</maml:name>
-        <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+        <command:parameter required="false" position="0" pipelineInput="false" aliases="none" globbing="false">
           <maml:name>MetaDevice</maml:name>
           <command:parameterValue required="true">String</command:parameterValue>
         </command:parameter>
-        <command:parameter required="true" position="1" pipelineInput="false" aliases="none" globbing="false">
+        <command:parameter required="false" position="1" pipelineInput="false" aliases="none" globbing="false">
           <maml:name>DataDevice</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+          <maml:name>Volume</maml:name>
           <command:parameterValue required="true">String</command:parameterValue>
         </command:parameter>
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
-      <command:parameter required="true" position="1" pipelineInput="false" aliases="none" globbing="false">
+      <command:parameter required="false" position="1" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>DataDevice</maml:name>
         <maml:description>
-          <maml:para>Data device of the same volume: a block device or an image file.</maml:para>
+          <maml:para>Data device or image file, if the volume is not mounted.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
-      <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+      <command:parameter required="false" position="0" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>MetaDevice</maml:name>
         <maml:description>
-          <maml:para>Metadata device: a block device or an image file. On Windows, a disk is named by its unique ID from Get-ScoutFsDisk, or as \\.\PhysicalDriveN.</maml:para>
+          <maml:para>Metadata device or image file, if the volume is not mounted.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+        <maml:name>Volume</maml:name>
+        <maml:description>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -2741,7 +2752,83 @@
     <command:examples>
       <command:example>
         <maml:title>Example 1: List the mapped groups</maml:title>
-        <dev:code>Get-ScoutFsIdMap $meta $data | Where-Object Kind -eq Group</dev:code>
+        <dev:code>Get-ScoutFsIdMap | Where-Object Kind -eq Group</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>Example 2: List the mappings of an unmounted volume</maml:title>
+        <dev:code>Get-ScoutFsIdMap $meta $data</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Get-ScoutFsIdSource</command:name>
+      <maml:description>
+        <maml:para>Shows how domain accounts get their UIDs and GIDs.</maml:para>
+      </maml:description>
+      <command:verb>Get</command:verb>
+      <command:noun>ScoutFsIdSource</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Shows how domain accounts get their UIDs and GIDs.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Get-ScoutFsIdSource</maml:name>
+        <command:parameter required="false" position="0" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>MetaDevice</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="1" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>DataDevice</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+          <maml:name>Volume</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="1" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>DataDevice</maml:name>
+        <maml:description>
+          <maml:para>Data device or image file, if the volume is not mounted.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="0" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>MetaDevice</maml:name>
+        <maml:description>
+          <maml:para>Metadata device or image file, if the volume is not mounted.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+        <maml:name>Volume</maml:name>
+        <maml:description>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>System.String</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Show the source of the mounted volume</maml:title>
+        <dev:code>Get-ScoutFsIdSource</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
@@ -6486,7 +6573,7 @@
       <command:noun>ScoutFsIdMap</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Removes the UID or GID mapping of a Windows user or group. The volume must not be mounted.</maml:para>
+      <maml:para>Removes the UID or GID mapping of a Windows user or group.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -6495,12 +6582,16 @@
           <maml:name>Sid</maml:name>
           <command:parameterValue required="true">String</command:parameterValue>
         </command:parameter>
-        <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+        <command:parameter required="false" position="0" pipelineInput="false" aliases="none" globbing="false">
           <maml:name>MetaDevice</maml:name>
           <command:parameterValue required="true">String</command:parameterValue>
         </command:parameter>
-        <command:parameter required="true" position="1" pipelineInput="false" aliases="none" globbing="false">
+        <command:parameter required="false" position="1" pipelineInput="false" aliases="none" globbing="false">
           <maml:name>DataDevice</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+          <maml:name>Volume</maml:name>
           <command:parameterValue required="true">String</command:parameterValue>
         </command:parameter>
         <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
@@ -6518,17 +6609,17 @@
           <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
         </maml:description>
       </command:parameter>
-      <command:parameter required="true" position="1" pipelineInput="false" aliases="none" globbing="false">
+      <command:parameter required="false" position="1" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>DataDevice</maml:name>
         <maml:description>
-          <maml:para>Data device of the same volume: a block device or an image file.</maml:para>
+          <maml:para>Data device or image file, if the volume is not mounted.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
-      <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+      <command:parameter required="false" position="0" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>MetaDevice</maml:name>
         <maml:description>
-          <maml:para>Metadata device: a block device or an image file. On Windows, a disk is named by its unique ID from Get-ScoutFsDisk, or as \\.\PhysicalDriveN.</maml:para>
+          <maml:para>Metadata device or image file, if the volume is not mounted.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -6536,6 +6627,13 @@
         <maml:name>Sid</maml:name>
         <maml:description>
           <maml:para>SID of the user or group.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+        <maml:name>Volume</maml:name>
+        <maml:description>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -6549,8 +6647,8 @@
     <command:returnValues />
     <command:examples>
       <command:example>
-        <maml:title>Example 1: Unmap a user; its files lose their Windows owner</maml:title>
-        <dev:code>Remove-ScoutFsIdMap $meta $data S-1-5-21-1-2-3-1104</dev:code>
+        <maml:title>Example 1: Unmap a user; its Linux files lose their Windows owner</maml:title>
+        <dev:code>Remove-ScoutFsIdMap -Sid S-1-5-21-1-2-3-1104</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
@@ -8129,7 +8227,7 @@
       <command:noun>ScoutFsIdMap</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Maps a Windows user or group to the UID or GID that it has on Linux. The volume must not be mounted. Nodes use the mapping from their next mount.</maml:para>
+      <maml:para>Maps a Windows user or group to the UID or GID that it has on Linux. All mounted Windows nodes apply the mapping at once.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -8142,12 +8240,16 @@
           <maml:name>Uid</maml:name>
           <command:parameterValue required="true">UInt32</command:parameterValue>
         </command:parameter>
-        <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+        <command:parameter required="false" position="0" pipelineInput="false" aliases="none" globbing="false">
           <maml:name>MetaDevice</maml:name>
           <command:parameterValue required="true">String</command:parameterValue>
         </command:parameter>
-        <command:parameter required="true" position="1" pipelineInput="false" aliases="none" globbing="false">
+        <command:parameter required="false" position="1" pipelineInput="false" aliases="none" globbing="false">
           <maml:name>DataDevice</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+          <maml:name>Volume</maml:name>
           <command:parameterValue required="true">String</command:parameterValue>
         </command:parameter>
         <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
@@ -8167,12 +8269,16 @@
           <maml:name>Gid</maml:name>
           <command:parameterValue required="true">UInt32</command:parameterValue>
         </command:parameter>
-        <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+        <command:parameter required="false" position="0" pipelineInput="false" aliases="none" globbing="false">
           <maml:name>MetaDevice</maml:name>
           <command:parameterValue required="true">String</command:parameterValue>
         </command:parameter>
-        <command:parameter required="true" position="1" pipelineInput="false" aliases="none" globbing="false">
+        <command:parameter required="false" position="1" pipelineInput="false" aliases="none" globbing="false">
           <maml:name>DataDevice</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+          <maml:name>Volume</maml:name>
           <command:parameterValue required="true">String</command:parameterValue>
         </command:parameter>
         <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
@@ -8190,10 +8296,10 @@
           <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
         </maml:description>
       </command:parameter>
-      <command:parameter required="true" position="1" pipelineInput="false" aliases="none" globbing="false">
+      <command:parameter required="false" position="1" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>DataDevice</maml:name>
         <maml:description>
-          <maml:para>Data device of the same volume: a block device or an image file.</maml:para>
+          <maml:para>Data device or image file, if the volume is not mounted.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -8204,10 +8310,10 @@
         </maml:description>
         <command:parameterValue required="true">UInt32</command:parameterValue>
       </command:parameter>
-      <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+      <command:parameter required="false" position="0" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>MetaDevice</maml:name>
         <maml:description>
-          <maml:para>Metadata device: a block device or an image file. On Windows, a disk is named by its unique ID from Get-ScoutFsDisk, or as \\.\PhysicalDriveN.</maml:para>
+          <maml:para>Metadata device or image file, if the volume is not mounted.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -8224,6 +8330,13 @@
           <maml:para>UID of the user on the volume.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt32</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+        <maml:name>Volume</maml:name>
+        <maml:description>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
         <maml:name>WhatIf</maml:name>
@@ -8242,7 +8355,106 @@
     <command:examples>
       <command:example>
         <maml:title>Example 1: Map a Windows user to UID 1000</maml:title>
-        <dev:code>Set-ScoutFsIdMap $meta $data S-1-5-21-1-2-3-1104 -Uid 1000</dev:code>
+        <dev:code>Set-ScoutFsIdMap -Sid S-1-5-21-1-2-3-1104 -Uid 1000</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Set-ScoutFsIdSource</command:name>
+      <maml:description>
+        <maml:para>Sets how domain accounts get their UIDs and GIDs.</maml:para>
+      </maml:description>
+      <command:verb>Set</command:verb>
+      <command:noun>ScoutFsIdSource</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Sets how domain accounts get their UIDs and GIDs. All mounted Windows nodes apply it at once. Existing files keep their IDs, and the mappings of Set-ScoutFsIdMap take precedence.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Set-ScoutFsIdSource</maml:name>
+        <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Source</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="0" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>MetaDevice</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="1" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>DataDevice</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+          <maml:name>Volume</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="1" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>DataDevice</maml:name>
+        <maml:description>
+          <maml:para>Data device or image file, if the volume is not mounted.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="0" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>MetaDevice</maml:name>
+        <maml:description>
+          <maml:para>Metadata device or image file, if the volume is not mounted.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Source</maml:name>
+        <maml:description>
+          <maml:para>computed, directory (Active Directory), sssd or rid:LOW-HIGH. For other domains than the node's own: 'sssd:SID,SID' or 'rid:SID=LOW-HIGH,SID=LOW-HIGH'.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+        <maml:name>Volume</maml:name>
+        <maml:description>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues />
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Use the IDs of Linux hosts that run SSSD</maml:title>
+        <dev:code>Set-ScoutFsIdSource -Source sssd</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>Example 2: Use the IDs of winbind's rid backend</maml:title>
+        <dev:code>Set-ScoutFsIdSource -Source rid:10000-999999</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>

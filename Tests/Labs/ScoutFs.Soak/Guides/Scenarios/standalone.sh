@@ -16,6 +16,10 @@ manual how-to/set-quotas "List, remove and restore rules"
 
 manual how-to/trim-files "Trim files"
 
+manual how-to/map-windows-users "Map a domain"
+manual how-to/map-windows-users "Use Active Directory"
+manual how-to/map-windows-users "Map individual accounts"
+
 manual how-to/scrub-a-volume "Run a scrub"
 grep -q "no findings" "$LAB/output"
 

@@ -25,8 +25,6 @@ on node1 'sums() (cd $1; find . -type f -exec md5sum {} + | sort); diff <(sums o
 manual how-to/check-and-salvage "Inspect the metadata"
 manual how-to/dump-the-metadata "Create a dump"
 manual how-to/dump-the-metadata "Restore a dump"
-manual how-to/map-windows-users "Map individual accounts"
-manual how-to/map-windows-users "Use Active Directory"
 manual how-to/map-windows-users "Map characters in names"
 manual how-to/repair-a-volume "Preview the repair"
 manual how-to/repair-a-volume "Run the repair"
