@@ -15,7 +15,7 @@ public sealed partial class PrivateFileTests
     private static readonly string[] Sources =
     [
         // These write below a private directory.
-        "DirectoryStore", "ExportTargetPortable", "ScrubStore",
+        "DirectoryStore", "ExportTargetPortable", "LastKnownIds", "ScrubStore",
 
         // These write no data of a volume.
         "build", "DirectoryAccess", "FuseMountPoint", "LocalFiles", "LocalMountRegistry", "NameLock", "NodeLog",
