@@ -4,6 +4,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Driver.WinFsp.Names;
 using ScoutFs.Driver.WinFsp.Opens;
 using ScoutFs.Driver.WinFsp.Waiting;
 
@@ -26,6 +27,7 @@ internal sealed class NameEvictions(RenameLockMonitor monitor, TimeProvider time
     // The eviction's own rename waits for the open, which therefore gives way at growing intervals at first.
     private static readonly TimeSpan FirstSlice = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan LastSlice = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan BriefWait = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentDictionary<string, Eviction> _running = new(StringComparer.Ordinal);
     private int _count;
@@ -33,8 +35,8 @@ internal sealed class NameEvictions(RenameLockMonitor monitor, TimeProvider time
     /// <inheritdoc cref="Hosting.EvictionCalls.Evict" path="/summary"/>
     public Action<string, string?[], Func<bool>> EvictOnDrive { get; set; } = static (_, _, _) => { };
 
-    /// <summary>Called after an eviction with the path, an open of the old file, and whether the path exists.</summary>
-    public Action<string, OpenFile, bool> Evicted { get; set; } = static (_, _, _) => { };
+    /// <summary>Called after an eviction with the path, an open of the old file, and its successor.</summary>
+    public Action<string, OpenFile, ulong> Evicted { get; set; } = static (_, _, _) => { };
 
     /// <summary>Returns the PID of the caller whose open this thread handles.</summary>
     public Func<int> GetCallerProcessId { get; set; } = static () => 0;
@@ -46,18 +48,19 @@ internal sealed class NameEvictions(RenameLockMonitor monitor, TimeProvider time
     public bool IsCaller => IsRunning && GetCallerProcessId() == Environment.ProcessId;
 
     /// <summary>Returns a path that leads nowhere, for a file whose own is unknown or taken.</summary>
-    public static string NewUnusedPath() => $"{UnusedPrefix}{Guid.NewGuid():N}";
+    /// <remarks>It is below an alias, because the driver reports the rename to the watchers of its directory.</remarks>
+    public static string NewUnusedPath() => PathAlias.Of($"{UnusedPrefix}{Guid.NewGuid():N}");
 
     /// <summary>Whether a path is, or is below, one from <see cref="NewUnusedPath"/>.</summary>
-    public static bool IsUnused(string path) => path.StartsWith(UnusedPrefix, StringComparison.Ordinal);
+    public static bool IsUnused(string path) => path.AsSpan(PathAlias.LengthIn(path)).StartsWith(UnusedPrefix);
 
     /// <summary>Starts an eviction, or returns the one that runs for the path.</summary>
     /// <param name="path">The path.</param>
     /// <param name="holder">An open of the old file.</param>
     /// <param name="key">The name that it holds.</param>
     /// <param name="targets">The new paths to try; null stands for a delete.</param>
-    /// <param name="isReused">Whether the path leads to another file.</param>
-    public Eviction Start(string path, OpenFile holder, PathKey key, string?[] targets, bool isReused)
+    /// <param name="successor">The inode that the path leads to now; 0: none.</param>
+    public Eviction Start(string path, OpenFile holder, PathKey key, string?[] targets, ulong successor)
     {
         var own = new Eviction(holder, key, time.GetTimestamp());
         var eviction = _running.GetOrAdd(path, own);
@@ -71,7 +74,7 @@ internal sealed class NameEvictions(RenameLockMonitor monitor, TimeProvider time
         {
             EvictOnDrive(path, targets, () => own.IsOpen);
             if (holder.Key != key)
-                Evicted(path, holder, isReused);
+                Evicted(path, holder, successor);
             _ = _running.TryRemove(path, out _);
             _ = Interlocked.Decrement(ref _count);
             own.Ended.SetResult();
@@ -91,6 +94,16 @@ internal sealed class NameEvictions(RenameLockMonitor monitor, TimeProvider time
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return request.MayRetry && !eviction.Ended.Task.IsCompleted
             && (isEarly || (contention.IsCompleted && monitor.TryYield(request.Path)));
+    }
+
+    /// <summary>Waits for the eviction of a file, if one runs and the drive is not blocked.</summary>
+    public async Task WaitBrieflyAsync(ulong ino, CancellationToken cancellationToken)
+    {
+        if (IsRunning && Find(ino) is { } eviction && time.GetElapsedTime(eviction.Started) < BriefWait)
+        {
+            await eviction.Ended.Task.WaitAsync(BriefWait, time, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
     }
 
     /// <summary>The eviction that the current request belongs to; null for every other request.</summary>

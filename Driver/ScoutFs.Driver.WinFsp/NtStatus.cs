@@ -54,6 +54,12 @@ internal enum NtStatus : uint
 
     /// <summary>Internal: Windows must send the open again with a <see cref="Names.PathAlias"/>.</summary>
     RetryByAlias = 0xe0000001,
+
+    /// <summary>Internal: the open must wait off the drive (<see cref="Opens.ParkedOpens"/>).</summary>
+    Park = 0xe0000002,
+
+    /// <summary>Internal: the front end must look the path up again.</summary>
+    Restart = 0xe0000003,
 }
 
 /// <summary>An NTSTATUS and, on success, a value.</summary>

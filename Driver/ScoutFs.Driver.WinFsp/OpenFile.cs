@@ -78,8 +78,30 @@ internal sealed class OpenFile
     /// <summary>It has read whole pages. WinFsp does not say whether a read is paging I/O.</summary>
     public bool HasReadPages { get; set; }
 
-    /// <summary>It was opened, read or written since <see cref="Waiting.LockRaces"/> last looked.</summary>
-    public bool WasUsed { get; set; } = true;
+    /// <summary>It was read or written since <see cref="UsedAt"/> was set.</summary>
+    public bool WasUsed { get; set; }
+
+    /// <summary>The timestamp at which its open or a transfer was last noticed while the file was offline; 0: never.
+    /// </summary>
+    public long UsedAt
+    {
+        get => _rare?.UsedAt ?? 0;
+        set => Rare.UsedAt = value;
+    }
+
+    /// <summary>One of its requests has waited for a recall.</summary>
+    public bool HasWaited
+    {
+        get => _rare?.HasWaited == true;
+        set => Rare.HasWaited = value;
+    }
+
+    /// <summary>It can read, write, map or lock the data of a file or stream.</summary>
+    public bool HasDataAccess => !IsDirectory && (Granted & AccessRights.Data) != 0;
+
+    /// <summary>It may be the driver's open of a stream's main file, by that file's own path.</summary>
+    public bool MayBeMainOfStream =>
+        Granted == AccessRights.ReadAttributes && Stream is null && !HasNoHandle && AliasOf == default;
 
     /// <summary>Its program may have mapped the file.</summary>
     public bool MayMap => (HasQueriedSize || HasReadPages) && !IsDirectory
@@ -317,6 +339,10 @@ internal sealed class OpenFile
         public bool HasLostWrite { get; set; }
 
         public bool HasMetOffline { get; set; }
+
+        public bool HasWaited { get; set; }
+
+        public long UsedAt { get; set; }
     }
 
     private sealed class ListingState

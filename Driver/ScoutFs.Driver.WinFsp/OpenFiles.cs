@@ -113,6 +113,13 @@ internal sealed class OpenFiles(UpcaseTable upcase)
                     return NtStatus.DeletePending;
                 if (other.Key != file.Key && other.Shares.ConflictsWith(bits) && HaveSameData(file, other))
                     status = NtStatus.SharingViolation;
+
+                // The driver keeps this in the stream's main file, which may be an alias.
+                if (HasAliases && (file.Stream is null) != (other.Stream is null)
+                    && (file.Stream is null ? DeniesDelete(other.Shares, bits) : DeniesDelete(bits, other.Shares)))
+                {
+                    status = NtStatus.SharingViolation;
+                }
             }
 
             if (keeps && status == NtStatus.Success)
@@ -442,6 +449,9 @@ internal sealed class OpenFiles(UpcaseTable upcase)
             return all;
         }
     }
+
+    private static bool DeniesDelete(ShareBits stream, ShareBits main) =>
+        stream.HasFlag(ShareBits.DeniesDeleting) && main.HasFlag(ShareBits.Deletes);
 
     private static bool HaveSameData(OpenFile left, OpenFile right) =>
         left.Deleted == right.Deleted && left.Stream.AsSpan().SequenceEqual(right.Stream);

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Linq;
 using System.Runtime.InteropServices;
@@ -57,6 +58,9 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
     private Task _task = Task.CompletedTask;
     private volatile bool _isIsolated;
 
+    // The changes of entries that evictions have reported, and when.
+    private readonly ConcurrentDictionary<(string Path, ulong Ino, bool IsAdded), long> _reported = new();
+
     // Accessed only by the polling task.
     private readonly Dictionary<ulong, Known> _known = [];
     private readonly HashSet<ulong> _newDirectories = [];
@@ -107,18 +111,24 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
         return !_isIsolated;
     }
 
-    /// <summary>Corrects what Windows has told watchers about an eviction: a removal or a rename.</summary>
+    /// <summary>Notes and completes what Windows has told watchers about an eviction: a removal or a rename.</summary>
     /// <param name="path">The path.</param>
     /// <param name="old">An open of the evicted file.</param>
-    /// <param name="isReused">Whether the path leads to another file.</param>
-    public void Replaced(string path, OpenFile old, bool isReused)
+    /// <param name="successor">The inode that the path leads to now; 0: none.</param>
+    public void Replaced(string path, OpenFile old, ulong successor)
     {
         if (old.Stream is not null)
             return;
+        long now = _time.GetTimestamp();
+        _reported[(path, old.Ino, false)] = now;
         if (NameEvictions.IsUnused(old.Path))
             Removed(old.Path, old.AppearsAsDirectory);
-        if (isReused)
-            Added(path, old.AppearsAsDirectory);
+        else if (old.Path != path)
+            _reported[(old.Path, old.Ino, true)] = now;
+        if (successor == 0)
+            return;
+        _reported[(path, successor, true)] = now;
+        Added(path, old.AppearsAsDirectory);
     }
 
     /// <inheritdoc/>
@@ -224,7 +234,7 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
             if (names is null || before?.Names is null)
                 Changed(path);
             else
-                Compare(path.TrimEnd('\\') + '\\', before.Names, names);
+                await CompareAsync(path.TrimEnd('\\') + '\\', before.Names, names);
         }
     }
 
@@ -238,11 +248,11 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
             return _released.Contains(ino);
     }
 
-    private void Compare(string directory, Dictionary<ulong, Child> before, Dictionary<ulong, Child> now)
+    private async Task CompareAsync(string directory, Dictionary<ulong, Child> before, Dictionary<ulong, Child> now)
     {
         foreach (var (pos, child) in before)
         {
-            if (!child.IsSameEntry(now.GetValueOrDefault(pos)))
+            if (!child.IsSameEntry(now.GetValueOrDefault(pos)) && !await IsReportedAsync(directory, child, false))
                 Removed(directory + child.Name, child.IsDirectory);
         }
 
@@ -250,14 +260,23 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
         {
             var old = before.GetValueOrDefault(pos);
             bool isNew = !child.IsSameEntry(old);
-            if (isNew)
+            if (isNew && !await IsReportedAsync(directory, child, true))
                 Added(directory + child.Name, child.IsDirectory);
-            else if (old.Version != child.Version)
+            else if (!isNew && old.Version != child.Version)
                 Changed(directory + child.Name);
             if (isNew && child.IsDirectory)
                 _ = _newDirectories.Add(child.Ino);
         }
     }
+
+    // The driver reports the rename by which the handles of an open file follow it.
+    private async ValueTask<bool> IsReportedAsync(string directory, Child child, bool isAdded)
+    {
+        await Moved(child.Ino, _end.Token);
+        return _reported.TryRemove((directory + child.Name, child.Ino, isAdded), out long at) && IsRecent(at);
+    }
+
+    private bool IsRecent(long timestamp) => _time.GetElapsedTime(timestamp) < 10 * Pause;
 
     // Selects the subdirectories to watch from the known listings, and reads some of those that are not known yet.
     private async ValueTask WatchSubtreesAsync()
@@ -345,6 +364,8 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
 
     private void ForgetClosed()
     {
+        foreach (var report in _reported.Where(report => !IsRecent(report.Value)))
+            _ = _reported.TryRemove(report);
         foreach (ulong ino in _known.Keys)
         {
             if (!_below.ContainsKey(ino) && _open.PathsOf(ino).Length == 0)

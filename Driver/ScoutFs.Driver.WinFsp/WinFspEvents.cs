@@ -26,9 +26,6 @@ internal sealed class WinFspEvents
     /// <summary>Called with the path of a file whose pages Windows must write and drop.</summary>
     public Action<string> PurgeWanted { get; set; } = static _ => { };
 
-    /// <summary>Called with the path of a file whose wait for a recall has blocked the drive, and was ended.</summary>
-    public Action<string> RecallGivenUp { get; set; } = static _ => { };
-
     /// <summary>Called with the path of a hard link that was created without going through Windows.</summary>
     public Action<string> Linked { get; set; } = static _ => { };
 

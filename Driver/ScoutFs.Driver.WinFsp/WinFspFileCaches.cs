@@ -19,7 +19,7 @@ namespace ScoutFs.Driver.WinFsp;
 /// <param name="open">Files that are open.</param>
 /// <param name="sections">Flushes the pages that closed handles have left.</param>
 /// <param name="changed">Notifies Windows that the file at a path has changed.</param>
-/// <param name="agent">The open through which the agent calls, which it does not map; null if there is none.</param>
+/// <param name="agent">The open through which the agent calls; null if there is none.</param>
 internal sealed class WinFspFileCaches(
     FileSystem fs, OpenFiles open, Sections sections, Action<string> changed, OpenFile? agent)
     : IPageCacheControl
@@ -42,14 +42,14 @@ internal sealed class WinFspFileCaches(
     /// <inheritdoc/>
     public async ValueTask InvalidateAsync(ulong ino, ulong offset, ulong length, Func<ValueTask<bool>> step)
     {
-        await sections.FlushAsync(ino);
+        await sections.FlushAsync(ino, agent);
         if (await step())
             DropAttributes(ino);
     }
 
     /// <inheritdoc/>
     public bool HasWaitingChanges(ulong ino) =>
-        open.ListOf(ino).Exists(file => file != agent && file.MayWriteData && sections.IsInUse(file));
+        open.ListOf(ino).Exists(file => IsWriter(file) || (file != agent && file.MayHaveDirtyPages));
 
     /// <inheritdoc/>
     public async ValueTask ReplaceAsync(ulong ino, ulong offset, ulong length, Func<ValueTask> step)
@@ -69,7 +69,9 @@ internal sealed class WinFspFileCaches(
     }
 
     /// <inheritdoc/>
-    public bool TakeWriteError(ulong ino) => HasWaitingChanges(ino);
+    public bool TakeWriteError(ulong ino) => open.ListOf(ino).Exists(IsWriter);
+
+    private bool IsWriter(OpenFile file) => file != agent && file.MayWriteData && sections.IsInUse(file);
 
     private async ValueTask RunUncachedAsync(ulong ino, Func<ValueTask> step)
     {

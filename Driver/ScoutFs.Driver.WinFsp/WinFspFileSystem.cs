@@ -22,6 +22,9 @@ namespace ScoutFs.Driver.WinFsp;
 /// <remarks>Reads, writes and listings that have to wait complete asynchronously and hold no thread.</remarks>
 internal sealed partial class WinFspFileSystem : FileSystemBase
 {
+    // Windows sends one open at most 32 times, and a trip to the wait volume takes two.
+    private const int MaxTrips = 10;
+
     private readonly WinFspOperations _operations;
     private readonly DispatcherWaits _waits;
     private readonly MountProperties _properties;
@@ -49,8 +52,11 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     /// <summary>Returns whether the caller of this thread's open request is an administrator.</summary>
     public Func<bool> IsAdministrator { get; set; } = CallerToken.IsAdministrator;
 
-    /// <summary>Returns the share mode of this thread's open request.</summary>
-    public Func<System.IO.FileShare> GetShareMode { get; set; } = CreationRetry.GetShareMode;
+    /// <summary>Returns the details of this thread's open request.</summary>
+    public Func<OpenDetails> GetOpenDetails { get; set; } = CreationRetry.GetDetails;
+
+    /// <summary>The volume on which opens wait; null if there is none.</summary>
+    public WaitVolume? WaitVolume { get; set; }
 
     /// <summary>Returns whether this thread's rename request has POSIX semantics.</summary>
     public Func<bool> IsPosixRename { get; set; } = NativeCalls.IsPosixRename;
@@ -116,6 +122,8 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         bool checksAccess = SecurityDescriptor is not null;
         if (checksAccess && OpenReparse.BeginLookup())
             return STATUS_REPARSE;
+        if (WaitVolume is { IsProven: false } && OpenReparse.IsPossible && WaitVolume.TryParkProbe(FileName))
+            return unchecked((int)NtStatus.Retry);
         using var call = _waits.BeginLocked(
             FileOperation.Lookup, checksAccess && OpenReparse.IsPossible ? FileName : null);
         var (status, stat) = call.Finish(
@@ -123,7 +131,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         if (status == NtStatus.Retry)
             OpenReparse.Request(FileName, FileName);
         if (status != NtStatus.Success && checksAccess)
-            NoteArrival(FileName);
+            _ = NoteArrival(FileName);
         FileAttributes = (uint)stat.Attributes;
         if (SecurityDescriptor is not null && status == NtStatus.Success)
             SecurityDescriptor = stat.Descriptor;
@@ -149,12 +157,13 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         FileNode = FileDesc = NormalizedName = null;
         FileInfo = default;
         var extra = RequestMemory.Take(ExtraBuffer, ExtraLength);
+        byte trips = NoteArrival(FileName);
         var creation = new Creation
         {
             Path = FileName,
             Options = (OpenOptions)CreateOptions,
             Granted = (AccessRights)GrantedAccess,
-            Share = GetShareMode(),
+            Share = GetOpenDetails().Share,
             Attributes = (WindowsAttributes)FileAttributes,
             Descriptor = SecurityDescriptor,
             ExtendedAttributes = ExtraBufferIsReparsePoint ? default : extra.Memory,
@@ -162,16 +171,16 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
             AllocatedBytes = AllocationSize,
             ProcessId = GetOperationProcessId(),
             MayRetry = OpenReparse.IsPossible,
+            MayPark = OpenReparse.IsPossible && MayPark(trips),
+            Trips = trips,
         };
-
-        NoteArrival(FileName);
 
         // A canceled create removes its file again, but not its stream.
         using var call = _waits.BeginLocked(
             FileOperation.Create, creation.MayRetry && PathParts.StreamOf(FileName).IsEmpty ? FileName : null);
         var opened = call.Finish(_operations.Creator.CreateAsync(creation, call.Token));
         extra.Relinquish();
-        return ToStatus(FileName, opened, out FileDesc, out FileInfo, out NormalizedName);
+        return ToStatus(creation.Request, opened, out FileDesc, out FileInfo, out NormalizedName);
     }
 
     /// <inheritdoc/>
@@ -185,12 +194,21 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         out string? NormalizedName)
     {
         FileNode = null;
-        NoteArrival(FileName);
-        using var call = _waits.BeginLocked(FileOperation.Open, OpenReparse.IsPossible ? FileName : null);
-        var opened = call.Finish(_operations.Opener.OpenAsync(
-            FileName, (OpenOptions)CreateOptions, (AccessRights)GrantedAccess, GetOperationProcessId(), call.Token,
-            GetShareMode(), call.RetryPath is not null));
-        return ToStatus(FileName, opened, out FileDesc, out FileInfo, out NormalizedName);
+        byte trips = NoteArrival(FileName);
+        bool mayRetry = OpenReparse.IsPossible;
+        var details = GetOpenDetails();
+        var request = new OpenRequest(
+            FileName, (OpenOptions)CreateOptions, (AccessRights)GrantedAccess, GetOperationProcessId(), mayRetry)
+        {
+            MayPark = mayRetry && MayPark(trips),
+            Trips = trips,
+            IsRenameTarget = details.IsRenameTarget,
+            WantsMaximum =
+                (details.Desired & (AccessRights.MaximumAllowed | AccessRights.Data)) == AccessRights.MaximumAllowed,
+        };
+        using var call = _waits.BeginLocked(FileOperation.Open, mayRetry ? FileName : null);
+        var opened = call.Finish(_operations.Opener.OpenAsync(request, call.Token, details.Share));
+        return ToStatus(request, opened, out FileDesc, out FileInfo, out NormalizedName);
     }
 
     /// <inheritdoc/>
@@ -261,8 +279,15 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     public override int GetFileInfo(object? FileNode, object? FileDesc, out FileInfo FileInfo)
     {
         using var call = _waits.Begin(FileOperation.GetAttr, FileDesc as OpenFile);
-        FileOf(FileDesc).HasQueriedSize = true;
-        return ToStatus(call.Finish(_operations.Stats.GetStatAsync(FileOf(FileDesc), call.Token)), out FileInfo);
+        var file = FileOf(FileDesc);
+        file.HasQueriedSize = true;
+        if (_operations.Dirty.IsMissing(file)
+            && call.Finish(_operations.Dirty.ClaimAsync(file, call.Token)) is var refusal and not NtStatus.Success)
+        {
+            return ToStatus(new NtResult<FileStat>(refusal), out FileInfo);
+        }
+
+        return ToStatus(call.Finish(_operations.Stats.GetStatAsync(file, call.Token)), out FileInfo);
     }
 
     /// <inheritdoc/>
@@ -355,7 +380,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         IntPtr Buffer,
         IntPtr PSize)
     {
-        if (OpenReparse.IsResolving)
+        if (OpenReparse.IsResolving && !OpenReparse.LeavesDrive)
             _operations.Gate.Resent.Add(FileName, GetOperationProcessId());
         return OpenReparse.IsResolving
             ? (int)OpenReparse.Resolve(FileName, out IoStatus, Buffer, PSize)
@@ -471,11 +496,11 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
 
     private static OpenFile FileOf(object? fileDesc) => (OpenFile)fileDesc!;
 
-    private void NoteArrival(string path)
-    {
-        if (_operations.Gate.Resent.HasOpens)
-            _ = _operations.Gate.Resent.Remove(path, GetOperationProcessId());
-    }
+    // Returns how often the open has been parked.
+    private byte NoteArrival(string path) =>
+        (byte)(_operations.Gate.Resent.HasOpens ? _operations.Gate.Resent.Remove(path, GetOperationProcessId()) : 0);
+
+    private bool MayPark(int trips) => WaitVolume is { IsProven: true } && trips < MaxTrips;
 
     private async Task CleanUpAsync(OpenFile file, CleanupTasks tasks)
     {
@@ -523,18 +548,25 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     }
 
     private int ToStatus(
-        string path, NtResult<OpenedFile> opened, out object? fileDesc, out FileInfo info, out string? normalizedName)
+        in OpenRequest request, NtResult<OpenedFile> opened, out object? fileDesc, out FileInfo info, out string? name)
     {
+        string path = request.Path;
         if (opened.Status == NtStatus.Success && opened.Value.File.MayBeForAdministration)
             opened.Value.File.IsOfAdministrator = IsAdministrator();
         if (opened.Status == NtStatus.RetryByAlias)
             opened = OpenedFile.RetryAt(PathAlias.Of(path));
         if (opened.Status == NtStatus.Retry)
             OpenReparse.Request(path, opened.Value.Path ?? path);
+        if (opened.Status == NtStatus.Park)
+        {
+            WaitVolume!.Park(ResultAsync<string>(new(_operations.Parked.WaitAsync(request))).AsTask());
+            opened = NtStatus.Retry;
+        }
+
         if (opened.Value.IsUncached)
             DisableCache();
         fileDesc = opened.Value.File;
-        normalizedName = opened.Value.Path;
+        name = opened.Value.Path;
         return ToStatus(new NtResult<FileStat>(Final(opened.Status), opened.Value.Stat), out info);
     }
 

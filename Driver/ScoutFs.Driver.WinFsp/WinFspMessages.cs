@@ -83,11 +83,11 @@ internal static partial class WinFspMessages
     public static partial void RecallTimedOut(this ILogger log, string path);
 
     [LoggerMessage(
-        4111,
+        4112,
         LogLevel.Warning,
-        "A wait for the recall of {Path} was ended, because Windows blocked all opens on the drive behind it. The "
-        + "recall continues. Try again, and do not rename the file until it is online")]
-    public static partial void RecallGivenUp(this ILogger log, string path);
+        "Opens on {MountPoint} cannot wait on a second volume: {Reason}. Reads wait for recalls instead, and other "
+        + "opens of such a file fail after 20 s. Recall files from tape with \"scoutfs-archiver recall\" first")]
+    public static partial void WaitVolumeUnusable(this ILogger log, string mountPoint, string reason);
 
     [LoggerMessage(
         4107,

@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Collections.Immutable;
-using System.Diagnostics;
 using System.Globalization;
 using System.IO;
 using System.Linq;
@@ -28,6 +27,7 @@ public sealed class WinFspMount : IAsyncDisposable
     private const int MinFreeThreads = 32;
     private const int ThreadsPerProcessor = 4;
 
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(30);
 
     // Enough processes to tell the user what to close.
@@ -61,8 +61,8 @@ public sealed class WinFspMount : IAsyncDisposable
         _log = log;
         _operations = new WinFspOperations(fs, options, time)
         {
-            Recalls = { ProgramOf = ProgramOf },
-            IsRunning = static processId => ProgramOf(processId).Length > 0,
+            Recalls = { ProgramOf = processId => ProgramOf(processId) },
+            IsRunning = processId => ProgramOf(processId).Length > 0,
             Evictions =
             {
                 EvictOnDrive = (path, targets, isConfirmed) =>
@@ -91,7 +91,6 @@ public sealed class WinFspMount : IAsyncDisposable
                 RecallBegun = log.RecallBegun,
                 RecallRefused = log.RecallRefused,
                 RecallTimedOut = log.RecallTimedOut,
-                RecallGivenUp = log.RecallGivenUp,
                 MappedWriteRefused = log.MappedWriteRefused,
                 WriteLost = log.WriteLost,
             },
@@ -100,7 +99,7 @@ public sealed class WinFspMount : IAsyncDisposable
         _operations.Events.MappedWriteRefused += (path, _) => _lostWrites.Add(path);
         _operations.Events.WriteLost += (path, _) => _lostWrites.Add(path);
         Requests = new RequestStatistics(
-            time, static processId => ProgramOf(processId) is { Length: > 0 } name ? (processId, name) : null);
+            time, processId => ProgramOf(processId) is { Length: > 0 } name ? (processId, name) : null);
         _waits = new DispatcherWaits(
             _operations.RenameLock,
             _operations.Unanswered, Requests, time, options.WaitLimit, operation => log.RequestIsSlow(
@@ -144,8 +143,16 @@ public sealed class WinFspMount : IAsyncDisposable
     /// <summary>The latencies of the requests.</summary>
     public RequestStatistics Requests { get; }
 
-    /// <inheritdoc cref="LostWrites.Notice"/>
-    public string? Notice => _lostWrites.Notice;
+    /// <summary>Reports a blocked drive and lost writes; null if there are none.</summary>
+    public string? Notice => _operations.BlockedNotice is { } blocked
+        ? $"{blocked} {_lostWrites.Notice}".TrimEnd()
+        : _lostWrites.Notice;
+
+    /// <summary>The call in which programs wait for a slow recall: "open" or "read".</summary>
+    public string RecallWaits => _files.WaitVolume is { IsProven: true } ? "open" : "read";
+
+    /// <inheritdoc cref="ProcessNames.Of(int)"/>
+    internal Func<int, string> ProgramOf { get; set; } = ProcessNames.Of;
 
     /// <inheritdoc cref="WinFspOperations.RemoteChanges"/>
     internal RemoteChangeWatcher? RemoteChanges => _operations.RemoteChanges;
@@ -171,19 +178,21 @@ public sealed class WinFspMount : IAsyncDisposable
     /// <param name="log">Receives errors that occur after the mount.</param>
     /// <param name="cancellationToken">Ends a wait for the volume.</param>
     /// <exception cref="WinFspException">The mount failed.</exception>
-    public static Task<WinFspMount> StartAsync(
-        FileSystem fs, WinFspOptions options, ILogger log, CancellationToken cancellationToken) => StartAsync(
-        fs,
-        options,
-        log,
-        host =>
-        {
-            bool isKnown = NativeCalls.Prepare(host.FileSystemHandle());
-            if (!isKnown && options.IsShared)
-                log.ShareModesUnknown();
-        },
-        TimeProvider.System,
-        cancellationToken);
+    public static async Task<WinFspMount> StartAsync(
+        FileSystem fs, WinFspOptions options, ILogger log, CancellationToken cancellationToken)
+    {
+        bool isKnown = false;
+        var mount = await StartAsync(
+            fs, options, log, host => isKnown = NativeCalls.Prepare(host.FileSystemHandle()), TimeProvider.System,
+            cancellationToken);
+        if (!isKnown && options.IsShared)
+            log.ShareModesUnknown();
+        if (!isKnown && options.UsesWaitVolume)
+            log.WaitVolumeUnusable(options.MountPoint, "this version of WinFsp is unknown");
+        else if (options.UsesWaitVolume && mount._host.FileSystemHandle() is not 0 and var files)
+            await mount.StartWaitVolumeAsync(NativeCalls.GetExport, NativeCalls.DeviceNameOf(files));
+        return mount;
+    }
 
     /// <summary>Mounts the filesystem, with replaceable native hooks.</summary>
     /// <param name="fs">The filesystem of a mounted volume.</param>
@@ -197,7 +206,7 @@ public sealed class WinFspMount : IAsyncDisposable
     /// administrator. Null uses the token from WinFsp.</param>
     /// <param name="disableCache">Called on that thread to disable the system cache for the open. Null sets the flag in
     /// WinFsp's response.</param>
-    /// <param name="getShareMode">Called on that thread for the open's share mode. Null reads WinFsp's request.</param>
+    /// <param name="getDetails">Called on that thread for the open's details. Null reads WinFsp's request.</param>
     /// <param name="isPosixRename">Called on the thread of a rename request. Null reads WinFsp's request.</param>
     internal static async Task<WinFspMount> StartAsync(
         FileSystem fs,
@@ -208,7 +217,7 @@ public sealed class WinFspMount : IAsyncDisposable
         CancellationToken cancellationToken,
         Func<bool>? isAdministrator = null,
         Action? disableCache = null,
-        Func<FileShare>? getShareMode = null,
+        Func<OpenDetails>? getDetails = null,
         Func<bool>? isPosixRename = null)
     {
         var (error, root) = await fs.GetAttributesAsync(FormatConstants.RootIno, cancellationToken);
@@ -236,8 +245,8 @@ public sealed class WinFspMount : IAsyncDisposable
             options.SectorBytes,
             options.IsCached);
         var mount = new WinFspMount(fs, options, properties, log, prepare, time, isAdministrator, disableCache);
-        if (getShareMode is not null)
-            mount._files.GetShareMode = getShareMode;
+        if (getDetails is not null)
+            mount._files.GetOpenDetails = getDetails;
         if (isPosixRename is not null)
             mount._files.IsPosixRename = isPosixRename;
         int status = mount._host.MountEx(options.MountPoint, (uint)threads);
@@ -258,11 +267,11 @@ public sealed class WinFspMount : IAsyncDisposable
     /// <summary>Control of the system cache, for agents that do not call through an open file.</summary>
     public IPageCacheControl Caches => _operations.Caches;
 
-    /// <inheritdoc cref="Contents.Recalls.SetRecalls"/>
+    /// <inheritdoc cref="Waiting.Recalls.SetRecalls"/>
     public void SetRecalls(bool recallsFiles, ImmutableArray<string> neverRecalling) =>
         _operations.Recalls.SetRecalls(recallsFiles, neverRecalling);
 
-    /// <inheritdoc cref="Contents.Recalls.ExtendWaits"/>
+    /// <inheritdoc cref="Waiting.Recalls.ExtendWaits"/>
     public void ExtendWaits(TimeSpan limit) => _operations.Recalls.ExtendWaits(limit);
 
     /// <summary>Lists the application requests that are waiting for recalls of the given inodes.</summary>
@@ -315,6 +324,27 @@ public sealed class WinFspMount : IAsyncDisposable
             return new ValueTask(_unmounting ??= Task.Run(UnmountAsync));
     }
 
+    /// <summary>Creates the wait volume, and sends an open through it. It is used once that open has come back.
+    /// </summary>
+    /// <param name="export">Returns a function of WinFsp's library.</param>
+    /// <param name="deviceName">The drive's name in the NT namespace.</param>
+    internal async Task StartWaitVolumeAsync(Func<string, IntPtr> export, string deviceName)
+    {
+        try
+        {
+            var volume = _files.WaitVolume = new WaitVolume(export, deviceName + _host.Prefix);
+            await Task.Factory.StartNew(
+                () => Evictions.EvictOnDrive(volume.ProbePath, [], static () => false),
+                CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default).WaitAsync(ProbeTimeout);
+            if (!volume.IsProven)
+                _log.WaitVolumeUnusable(MountPoint, "a test open did not come back from it");
+        }
+        catch (Exception exception) when (exception is WinFspException or TypeLoadException or TimeoutException)
+        {
+            _log.WaitVolumeUnusable(MountPoint, exception.Message.TrimEnd('.'));
+        }
+    }
+
     private void StartNotifications(bool usesSessions, TimeProvider time)
     {
         var notifier = _notifier = new ChangeNotifier(_host, usesSessions, _operations.Gate, time);
@@ -352,6 +382,8 @@ public sealed class WinFspMount : IAsyncDisposable
         _waits.End(isFinal: true);
         _operations.EndRecalls();
         await _operations.Unanswered.CloseAsync();
+        if (_files.WaitVolume is not null)
+            await _files.WaitVolume.DisposeAsync();
         if (_operations.RemoteChanges is not null)
             await _operations.RemoteChanges.DisposeAsync();
         if (_notifier is not null)
@@ -361,19 +393,5 @@ public sealed class WinFspMount : IAsyncDisposable
         _operations.Dispose();
         _end.Dispose();
         _ = _stopped.TrySetResult();
-    }
-
-    private static string ProgramOf(int processId)
-    {
-        try
-        {
-            using var process = Process.GetProcessById(processId);
-            return process.ProcessName;
-        }
-        catch (Exception exception) when (exception is ArgumentException or InvalidOperationException)
-        {
-            // The process has exited.
-            return "";
-        }
     }
 }

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using ScoutFs.Driver.WinFsp.Attributes;
 using ScoutFs.Driver.WinFsp.Contents;
 using ScoutFs.Driver.WinFsp.Links;
@@ -38,8 +39,8 @@ internal sealed class WinFspOperations : IDisposable
     {
         _fs = fs;
         var ids = options.Ids ?? new CurrentIdMap(null);
-        RenameLock = new RenameLockMonitor(time) { Blocked = GiveUpRecalls };
-        _waiters = new RecallWaiters(fs, RenameLock, time);
+        RenameLock = new RenameLockMonitor(time);
+        _waiters = new RecallWaiters(fs, time);
         Unanswered = new PendingRequests(time);
         Evictions = new NameEvictions(RenameLock, time);
         RenameLock.Probe = () => Evictions.EvictOnDrive(RenameLockMonitor.ProbePath, [], static () => false);
@@ -48,7 +49,7 @@ internal sealed class WinFspOperations : IDisposable
         var names = CreateNameLookup(options);
         _open = new OpenFiles(names.Upcase);
         var paths = new PathWalk(fs, names, metadata);
-        Recalls = new Recalls(options, _open, _waiters, Events);
+        Recalls = new Recalls(options, _open, _waiters, RenameLock, Events);
         Gate = new OpenGate(fs, _open, _waiters, Recalls, Unanswered, RenameLock, time);
         Sections = new Sections(_open, Events, processId => _waiters.IsRunning(processId), time);
         var binder = new NameBinder(fs, names.Map, paths, _open, Gate, Evictions, Events);
@@ -72,7 +73,9 @@ internal sealed class WinFspOperations : IDisposable
         Attributes = new BasicAttributes(fs, Stats);
         Eas = new FileEas(fs, ids, Stats, Security);
         Mapped = new MappedWrites(fs, options, _open, Events, Sections);
-        Contents = new FileContents(fs, options, metadata, _open, _waiters, Events, Recalls, Stats, Streams, Mapped);
+        Dirty = new DirtyPageClaims(fs.Shares, _open, time);
+        Contents = new FileContents(
+            fs, options, metadata, _open, _waiters, Events, Recalls, Stats, Streams, Mapped, Dirty);
         Lister = new DirectoryLister(fs, names, Stats);
         var planner = new InodePlanner(ids, Security);
         ReparsePoints = new ReparsePoints(
@@ -80,15 +83,17 @@ internal sealed class WinFspOperations : IDisposable
         HardLinks = new HardLinks(fs, options, names, paths, _open, Events);
         Controls = new ControlCodes(fs, _open, Sections, Events, HardLinks, time);
         Sharing = new ShareClaims(fs, _open, time, Events);
-        Closer = new FileCloser(fs, _open, Events, Stats, streamStore, Attributes, binder, Sharing, Mapped, Sections);
+        Closer = new FileCloser(
+            fs, _open, Events, Stats, streamStore, Attributes, binder, Sharing, Mapped, Sections, Dirty);
+        Parked = new ParkedOpens(fs, paths, _open, binder, Gate, Recalls, _waiters, Unanswered, time);
         var linkPaths = new LinkPaths(fs, options, _open, binder, time);
         Opener = new FileOpener(
             fs, options, names, paths, metadata, _open, Gate,
             Evictions, RemoteChanges, Events, Stats, streamStore,
-            Security, Closer, binder, Sharing, Sections, linkPaths);
+            Security, Closer, binder, Sharing, Sections, linkPaths, Parked);
         Creator = new FileCreator(
             fs, options, names, paths, metadata, _open, streamStore, planner, Opener, binder, RemoteChanges, Sharing,
-            ReparsePoints, linkPaths);
+            ReparsePoints, linkPaths, Gate);
         Overwriter = new FileOverwriter(
             fs, metadata, _open, Stats, streamStore, Streams, Attributes, Sharing, Mapped, ReparsePoints);
         Renamer = new FileRenamer(fs, options, names, paths, _open, RemoteChanges, Events, binder, Sharing, Gate);
@@ -169,6 +174,19 @@ internal sealed class WinFspOperations : IDisposable
     /// <summary>Their writeback.</summary>
     public MappedWrites Mapped { get; }
 
+    /// <summary>Keeps other nodes from releasing their files.</summary>
+    public DirtyPageClaims Dirty { get; }
+
+    /// <summary>The opens that wait off the drive.</summary>
+    public ParkedOpens Parked { get; }
+
+    /// <summary>Explains that opens queue in the driver while recalls hold locks there; null if they do not.</summary>
+    public string? BlockedNotice => RenameLock.IsBlocked
+        && _waiters.All.FirstOrDefault(static request => !request.Requester.IsParked) is { } request
+        ? "Windows is delaying all opens on the drive, possibly behind a request that waits for offline data, such as "
+            + $"that of {request.File.Path}. Run \"scoutfs recalls\" to list these, and add --fail to end one."
+        : null;
+
     /// <summary>Pending requests.</summary>
     public PendingRequests Unanswered { get; }
 
@@ -189,8 +207,9 @@ internal sealed class WinFspOperations : IDisposable
 
         // The unmount would discard these pages. It is possible once the file is online.
         foreach (var file in files.FindAll(file => !Sections.IsInUse(file) && Gate.WouldWritebackWait(file)))
-            _waiters.Ask(file.Ino, 0, needsAll: true);
-        return files.FindAll(file => Sections.IsInUse(file) || Gate.WouldWritebackWait(file));
+            _waiters.Ask(file.Ino);
+        var parked = _waiters.All.Where(static wait => wait.Requester.IsParked).Select(static wait => wait.File);
+        return [.. files.Where(file => Sections.IsInUse(file) || Gate.WouldWritebackWait(file)), .. parked];
     }
 
     /// <summary>Whether Windows may hold modified pages of any mapped file.</summary>
@@ -211,15 +230,6 @@ internal sealed class WinFspOperations : IDisposable
             Sharing.ReleaseClaim(file);
             _fs.Close(file.Ino, hasNoLinks: false);
         }
-    }
-
-    // Something waits for a file's lock inside the driver. Only the end of that file's request frees the drive.
-    private void GiveUpRecalls(bool hasLasted)
-    {
-        bool endsAll = hasLasted && Unanswered.Count <= _waiters.CountEndable();
-        var renamers = _open.FindAll(static file => !file.HasNoHandle && file.Granted.HasFlag(AccessRights.Delete));
-        _waiters.GiveUp(file => endsAll || renamers.Exists(renamer => _open.IsAtOrBelow(file, renamer.Path)))
-            .ForEach(Events.RecallGivenUp);
     }
 
     private NameLookup CreateNameLookup(WinFspOptions options)

@@ -66,7 +66,7 @@ public sealed record WinFspOptions
 
     /// <summary>Windows processes that read files in the background.</summary>
     public static ImmutableArray<string> Scanners { get; } =
-        ["SearchIndexer", "SearchProtocolHost", "MsMpEng", "dllhost", "prevhost"];
+        ["SearchIndexer", "SearchProtocolHost", "MsMpEng", ProcessNames.ThumbnailHost, "prevhost"];
 
     /// <summary>Reading offline data triggers a recall.</summary>
     public bool RecallsFiles { get; init; } = true;
@@ -78,16 +78,17 @@ public sealed record WinFspOptions
     /// scanners.</summary>
     public ImmutableArray<string> NeverRecallingPrograms { get; init; } = Scanners;
 
-    /// <summary>Timeout of a read or write that waits for a recall. During the wait, WinFsp blocks other access to the
-    /// file.</summary>
+    /// <summary>Timeout of an open, read or write that waits for a recall.</summary>
     public TimeSpan RecallLimit { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <summary>The administrator has chosen <see cref="RecallLimit"/>, so no archive agent may extend it.</summary>
     public bool IsRecallLimitExplicit { get; init; }
 
-    /// <summary>Processes that wait for recalls without a timeout, without ".exe". Their files cannot be opened during
-    /// the wait.</summary>
+    /// <summary>Processes that wait for recalls without a timeout, without ".exe".</summary>
     public ImmutableArray<string> AlwaysRecallPrograms { get; init; } = [];
+
+    /// <summary>Opens wait for recalls on a second, hidden volume, if Windows supports that.</summary>
+    public bool UsesWaitVolume { get; init; } = true;
 
     /// <summary>Timeout of a dispatcher thread that waits for disks or other nodes. It outlasts the failover of an
     /// array or a leader, and ends before WinFsp fails the requests in its queue, after 300 s.</summary>

@@ -4,6 +4,7 @@ using System.Threading.Tasks;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
+using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 
@@ -18,7 +19,7 @@ public sealed class ArchiveFiles(FileSystem fs, IPageCacheControl caches)
 {
     /// <summary>Releases blocks whose data is in the archive.</summary>
     /// <returns>As <see cref="FileSystem.ReleaseAsync"/>; also Stale while deferred writes are about to create a new
-    /// version.</returns>
+    /// version, or a Windows node may hold modified pages.</returns>
     public async ValueTask<FsError> ReleaseAsync(
         ulong ino, ulong offset, ulong length, ulong dataVersion, CancellationToken cancellationToken)
     {
@@ -31,10 +32,27 @@ public sealed class ArchiveFiles(FileSystem fs, IPageCacheControl caches)
         await caches.InvalidateAsync(ino, offset, length, async () =>
         {
             if (!caches.HasWaitingChanges(ino))
-                error = await fs.ReleaseAsync(ino, offset, length, dataVersion, cancellationToken);
+                error = await ReleaseUnlessMappedAsync();
             return error == FsError.None;
         });
         return error;
+
+        // Windows cannot write its pages back when another node takes the file's lock.
+        async ValueTask<FsError> ReleaseUnlessMappedAsync()
+        {
+            var claim = new ShareClaim(new ShareKey(ino, ShareKey.DirtyPages), ShareBits.DeniesWriting);
+            var refusal = fs.Shares is { } shares ? await shares.AcquireAsync(claim, cancellationToken) : FsError.None;
+            if (refusal != FsError.None)
+                return refusal == FsError.WouldBlock ? FsError.Stale : refusal;
+            try
+            {
+                return await fs.ReleaseAsync(ino, offset, length, dataVersion, cancellationToken);
+            }
+            finally
+            {
+                fs.Shares?.Release(claim);
+            }
+        }
     }
 
     /// <summary>Stages data into offline blocks.</summary>

@@ -160,6 +160,8 @@ internal static class NodeStatusText
         writer.WriteNumber("process_id", status.ProcessId);
         writer.WriteString("version", status.Version);
         writer.WriteString("transport", status.Transport);
+        if (status.RecallWaits.Length > 0)
+            writer.WriteString("recall_waits", status.RecallWaits);
         writer.WriteNumber("started_at_ms", status.StartedAtMs);
         var space = status.Space ?? new Space();
         writer.WriteNumber("total_data_bytes", space.TotalDataBytes);

@@ -253,6 +253,12 @@ internal static class StatusCommand
         CliQuorum.PrintField(console, "devices", $"{status.MetaDevice}, {status.DataDevice}");
         foreach (var (label, value) in NodeStatusText.RowsOf(status, rates: null, now))
             CliQuorum.PrintField(console, label, value);
+        if (status.RecallWaits.Length > 0)
+        {
+            string place = status.RecallWaits == "open" ? "off the drive" : "which blocks other use of the file";
+            CliQuorum.PrintField(console, "recalls", $"slow ones wait in the {status.RecallWaits}, {place}");
+        }
+
         string process = string.Create(CultureInfo.InvariantCulture, $"process {status.ProcessId}");
         string transport = status.Transport.Length > 0 ? $", {status.Transport}" : "";
         CliQuorum.PrintField(console, "node", $"{process}{transport}, version {status.Version}");

@@ -26,6 +26,7 @@ internal static class FileTicket
     private const uint ShareAll = 7;
     private const uint OpenExisting = 3;
     private const uint BackupSemantics = 0x02000000;
+    private const uint NoRecall = 0x00100000;
     private const int ErrorAccessDenied = 5;
 
     /// <summary>The rights that a verb needs.</summary>
@@ -76,6 +77,6 @@ internal static class FileTicket
         ShareAll,
         security: 0,
         OpenExisting,
-        BackupSemantics,
+        BackupSemantics | NoRecall,
         template: 0);
 }

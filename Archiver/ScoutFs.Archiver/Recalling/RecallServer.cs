@@ -42,6 +42,9 @@ internal sealed class RecallServer : IDisposable
     // How long Windows applications wait: enough for a queue of mounts, or for an operator to fetch a cartridge.
     private static readonly TimeSpan TapeTimeout = TimeSpan.FromHours(1);
 
+    // Cloud archive tiers take up to 15 hours.
+    private static readonly TimeSpan ColdTimeout = TimeSpan.FromHours(16);
+
     private readonly IArchiveVolume _volume;
     private readonly ContentsRecall _recall;
     private readonly MoverReport _report;
@@ -63,6 +66,9 @@ internal sealed class RecallServer : IDisposable
     private CancellationTokenSource? _relist;
     private TimeSpan? _retryAfter;
 
+    // A store is configured as cold, or a recall has needed a restore.
+    private volatile bool _hasColdCopies;
+
     /// <summary>Creates a server for one volume.</summary>
     public RecallServer(
         IArchiveVolume volume,
@@ -74,6 +80,7 @@ internal sealed class RecallServer : IDisposable
         _volume = volume;
         _recall = new ContentsRecall(volume, contents);
         _hasTape = contents.Store.Set.HasTape;
+        _hasColdCopies = contents.Store.Set.All.Any(store => store is { IsCold: true, IsTape: false });
         _queue = new RecallQueue(settings);
         _report = report;
         _failures = report.Counter("recall_failures", "Recalls that ended with EIO because every copy is lost.");
@@ -129,8 +136,8 @@ internal sealed class RecallServer : IDisposable
     // Returns false if the node ended the stream.
     private async Task<bool> WatchAsync(CancellationToken cancellationToken)
     {
-        if (_hasTape)
-            await _volume.ExtendWaitsAsync(TapeTimeout, cancellationToken);
+        if (_hasTape || _hasColdCopies)
+            await _volume.ExtendWaitsAsync(_hasColdCopies ? ColdTimeout : TapeTimeout, cancellationToken);
         using var time = new CancellationTokenSource(RelistInterval, _time);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, time.Token);
         lock (_mutex)
@@ -456,6 +463,7 @@ internal sealed class RecallServer : IDisposable
         {
             // A restore takes hours, so free the slot for other recalls. Waiters are listed again every minute.
             _report.Warn($"Processes wait for inode {ino}: {exception.Message} Its restore was requested.");
+            _hasColdCopies = true;
             await ExplainAsync(
                 ino, "The copy is being restored from cold storage, which can take hours.", cancellationToken);
             return attempt > 1;

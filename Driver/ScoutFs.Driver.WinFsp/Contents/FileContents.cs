@@ -42,7 +42,8 @@ internal sealed class FileContents(
     Recalls recalling,
     FileStats stats,
     StreamContents streams,
-    MappedWrites mapped)
+    MappedWrites mapped,
+    DirtyPageClaims dirty)
 {
     // Maximum time that a dispatcher thread waits for a recall.
     private static readonly TimeSpan ThreadTimeout = TimeSpan.FromSeconds(5);
@@ -57,6 +58,7 @@ internal sealed class FileContents(
     private readonly FileStats _stats = stats;
     private readonly StreamContents _streams = streams;
     private readonly MappedWrites _mapped = mapped;
+    private readonly DirtyPageClaims _dirty = dirty;
 
     // The driver orders the writes of one path. MappedWrites needs each write of an inode to be complete and recorded
     // before it compares a page of another path.
@@ -81,6 +83,12 @@ internal sealed class FileContents(
         bool readsPages = PageChecksums.IsAligned(offset, target.Length);
         file.HasReadPages |= readsPages;
         file.WasUsed = true;
+        if (_dirty.IsMissing(file)
+            && await _dirty.ClaimAsync(file, cancellationToken) is var refusal and not NtStatus.Success)
+        {
+            return refusal;
+        }
+
         var (error, bytes) = await _fs.ReadAsync(
             file.Ino, offset, target, waitsForStaging: false, cancellationToken, isAccess: true);
         if (error == FsError.Offline && _recalling.FindRequester(file, readsPages) is { } requester)
@@ -125,7 +133,7 @@ internal sealed class FileContents(
         if (item.OfflineBlocks == 0UL)
             return await EnterAsync(cancellationToken);
         return _recalling.FindRequester(file, isWriteback: mode == WriteMode.KeepsSize) is { } requester
-            ? await _recalling.RecallAsync(file, requester, 0, needsAll: true, EnterAsync, cancellationToken)
+            ? await _recalling.RecallAsync(file, requester, range: default, EnterAsync, cancellationToken)
             : (FsError.Offline, default);
 
         async ValueTask<(FsError, KeyedLock<ulong>.Holder)> EnterAsync(CancellationToken end) =>
@@ -346,15 +354,14 @@ internal sealed class FileContents(
         var (error, bytes) = await _recalling.RecallAsync(
             file,
             requester,
-            offset,
-            needsAll: false,
+            new NeededRange(offset, (ulong)target.Length),
             token => _fs.ReadAsync(file.Ino, offset, target, waitsForStaging: true, token, isAccess: true),
             end);
 
         // A reader with write access is likely to write, possibly through a mapping, and a writeback would block
         // the file meanwhile.
         if (error == FsError.None && (file.Granted & AccessRights.WriteData) != 0)
-            _recalls.Ask(file.Ino, 0, needsAll: true);
+            _recalls.Ask(file.Ino);
         return (error, bytes);
     }
 
@@ -366,8 +373,7 @@ internal sealed class FileContents(
             ? await _recalling.RecallAsync(
                 file,
                 requester,
-                0,
-                needsAll: true,
+                range: default,
                 token => _mapped.WriteAsync(file, offset, source, flags & ~WriteFlags.NeverWaits, token),
                 cancellationToken)
             : result;
@@ -383,8 +389,7 @@ internal sealed class FileContents(
         _recalling.RecallAsync(
             file,
             requester,
-            0,
-            needsAll: true,
+            range: default,
             token => _fs.WriteAsync(file.Ino, offset, source, isAppend, true, token),
             cancellationToken);
 
@@ -392,7 +397,7 @@ internal sealed class FileContents(
     private ValueTask<(FsError Error, InodeItem Item)> ResizeFromArchiveAsync(
         OpenFile file, RecallRequester requester, ulong size, CancellationToken cancellationToken) =>
         _recalling.RecallAsync(
-            file, requester, 0, needsAll: true, token => _fs.TruncateAsync(file.Ino, size, token), cancellationToken);
+            file, requester, range: default, token => _fs.TruncateAsync(file.Ino, size, token), cancellationToken);
 
     // A cached write into a hole could find the volume full when it is written back.
     private async ValueTask<FsError> FillGapAsync(ulong ino, ulong end, CancellationToken cancellationToken)

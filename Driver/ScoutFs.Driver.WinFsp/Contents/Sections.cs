@@ -97,11 +97,14 @@ internal sealed class Sections : IDisposable
     }
 
     /// <summary>Writes the pages that closed handles have left of one file, or of all.</summary>
-    public Task FlushAsync(ulong? ino = null)
+    /// <param name="ino">The file; null: all.</param>
+    /// <param name="agent">An open whose pages are written too, although it has a handle.</param>
+    public Task FlushAsync(ulong? ino = null, OpenFile? agent = null)
     {
         return EndAsync(() => ino is { } one ? _open.ListOf(one).FindAll(IsLeft) : _open.FindAll(IsLeft), FlushTimeout);
 
-        static bool IsLeft(OpenFile file) => file is { HasNoHandle: true, MayHaveDirtyPages: true };
+        bool IsLeft(OpenFile file) => file.MayHaveDirtyPages
+            && (file.HasNoHandle || (file == agent && file is { HasQueriedSize: true, HasReadPages: true }));
     }
 
     /// <summary>Called after an open was removed from the table.</summary>

@@ -2,8 +2,12 @@ using System;
 using System.IO;
 using System.Runtime.InteropServices;
 using ScoutFs.Driver.WinFsp.Opens;
+using ScoutFs.Driver.WinFsp.Security;
 
 namespace ScoutFs.Driver.WinFsp.Hosting;
+
+/// <summary>The parts of an open request that WinFsp's assembly does not pass on.</summary>
+internal readonly record struct OpenDetails(FileShare Share, AccessRights Desired = 0, bool IsRenameTarget = false);
 
 /// <summary>Wraps WinFsp's handler of opens and creates, and repeats it after a name collision or Retry.</summary>
 /// <remarks>An open-or-create request must not fail because another caller creates the file between WinFsp's lookup and
@@ -19,7 +23,10 @@ internal static unsafe class CreationRetry
     // Offsets in the request; the disposition is the upper byte of the options.
     private const int DispositionOffset = 19;
     private const int CreateDisposition = 2;
+    private const int DesiredAccessOffset = 48;
     private const int ShareOffset = 56;
+    private const int RequestFlagsOffset = 64;
+    private const byte OpensTargetDirectory = 0x10;
 
     // The caller's token handle. The upper half of the field is the PID.
     private const int TokenOffset = 40;
@@ -36,7 +43,7 @@ internal static unsafe class CreationRetry
     private static bool _disablesCache;
 
     [ThreadStatic]
-    private static FileShare? _share;
+    private static byte* _request;
 
     private static delegate* unmanaged<IntPtr, byte*, byte*, int> _create;
 
@@ -49,15 +56,21 @@ internal static unsafe class CreationRetry
     /// <summary>Disables the system cache for the open that this thread handles.</summary>
     public static void DisableCache() => _disablesCache = true;
 
-    /// <summary>Returns the share mode of the open that this thread handles; full sharing if it is unknown.</summary>
-    public static FileShare GetShareMode() => _share ?? ShareClaims.ShareAll;
+    /// <summary>Returns the details of the open that this thread handles; full sharing if they are unknown.</summary>
+    public static OpenDetails GetDetails()
+    {
+        byte* request = _request;
+        return request is null ? new(ShareClaims.ShareAll) : new(
+            *(FileShare*)(request + ShareOffset), *(AccessRights*)(request + DesiredAccessOffset),
+            (request[RequestFlagsOffset] & OpensTargetDirectory) != 0);
+    }
 
     [UnmanagedCallersOnly]
     private static int Create(IntPtr fileSystem, byte* request, byte* response)
     {
         int status;
         CallerToken.Current = (IntPtr)(*(uint*)(request + TokenOffset));
-        _share = *(FileShare*)(request + ShareOffset);
+        _request = request;
         OpenReparse.SetInOpen(true);
         for (int tries = 1; ; tries++)
         {
@@ -73,7 +86,7 @@ internal static unsafe class CreationRetry
         if (_disablesCache && status == 0)
             response[FlagsOffset] |= IsUncached;
         CallerToken.Current = 0;
-        _share = null;
+        _request = null;
         OpenReparse.SetInOpen(false);
         return status;
     }

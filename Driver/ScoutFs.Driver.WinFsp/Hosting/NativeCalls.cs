@@ -30,6 +30,22 @@ internal static unsafe class NativeCalls
             && (*(uint*)(request + RenameFlagsOffset) & PosixSemantics) != 0;
     }
 
+    /// <summary>Returns a function of the library, which WinFsp's own assembly has loaded.</summary>
+    public static IntPtr GetExport(string name) => NativeLibrary.GetExport(NativeLibrary.Load(LibraryFile), name);
+
+    /// <summary>Returns the device name of a volume, which follows the version and the context in its structure.
+    /// </summary>
+    public static string DeviceNameOf(IntPtr fileSystem) => new((char*)(fileSystem + (2 * IntPtr.Size)));
+
+    /// <summary>Lets all requests of a volume run concurrently.</summary>
+    public static void RemoveGuard(Func<string, IntPtr> export, IntPtr files) =>
+        ((delegate* unmanaged<IntPtr, IntPtr, IntPtr, void>)export("FspFileSystemSetOperationGuardF"))(files, 0, 0);
+
+    /// <summary>Replaces the handler of a volume's opens and creates.</summary>
+    public static void SetOpenHandler(Func<string, IntPtr> export, IntPtr files, IntPtr handler) =>
+        ((delegate* unmanaged<IntPtr, int, IntPtr, void>)export("FspFileSystemSetOperationF"))(
+            files, CreationRetry.RequestKind, handler);
+
     /// <summary>Configures a mounted volume before the first request arrives.</summary>
     /// <remarks>
     /// <para>WinFsp's operation guard serializes namespace changes and blocks opens during them, so one request that
@@ -43,23 +59,16 @@ internal static unsafe class NativeCalls
     {
         if (fileSystem == 0)
             return true;
-
-        // WinFsp's own assembly has loaded it.
-        var library = NativeLibrary.Load(LibraryFile);
-        var setGuard = (delegate* unmanaged<IntPtr, IntPtr, IntPtr, void>)NativeLibrary.GetExport(
-            library, "FspFileSystemSetOperationGuardF");
-        setGuard(fileSystem, 0, 0);
+        RemoveGuard(GetExport, fileSystem);
 
         // The request layout depends on the version. With an unknown one, applications may see a name collision.
         if (!new WinFspRelease(FileSystemHost.Version()).HasKnownRequestLayout)
             return false;
         CreationRetry.Install(
-            (delegate* unmanaged<IntPtr, byte*, byte*, int>)NativeLibrary.GetExport(library, "FspFileSystemOpCreate"));
-        var setOperation = (delegate* unmanaged<IntPtr, int, IntPtr, void>)NativeLibrary.GetExport(
-            library, "FspFileSystemSetOperationF");
-        setOperation(fileSystem, CreationRetry.RequestKind, CreationRetry.Address);
-        _getOperationContext = (delegate* unmanaged<byte**>)NativeLibrary.GetExport(
-            library, "FspFileSystemGetOperationContext");
+            (delegate* unmanaged<IntPtr, byte*, byte*, int>)GetExport("FspFileSystemOpCreate"));
+        SetOpenHandler(GetExport, fileSystem, CreationRetry.Address);
+        _getOperationContext = (delegate* unmanaged<byte**>)GetExport(
+            "FspFileSystemGetOperationContext");
         return true;
     }
 }

@@ -15,7 +15,7 @@ internal static class OpenReparse
     private static Step _step;
 
     [ThreadStatic]
-    private static (string From, string To) _change;
+    private static (string? From, string To) _change;
 
     private enum Step
     {
@@ -32,6 +32,9 @@ internal static class OpenReparse
     /// <summary>Whether the lookup has reported a link for <see cref="Request"/>.</summary>
     public static bool IsResolving => _step == Step.Resolving;
 
+    /// <summary>Whether that link leads to another volume.</summary>
+    public static bool LeavesDrive => _change.From is null;
+
     /// <summary>Called before and after a request to open or create.</summary>
     public static void SetInOpen(bool isInOpen) => _step = isInOpen ? Step.Begun : Step.None;
 
@@ -45,17 +48,18 @@ internal static class OpenReparse
     }) == Step.Resolving;
 
     /// <summary>Called when a callback returns Retry.</summary>
-    /// <param name="from">The callback's path: that of the request, or of one of its directories.</param>
+    /// <param name="from">The callback's path: that of the request or of one of its directories; null to leave the
+    /// drive.</param>
     /// <param name="to">The path to use in its place.</param>
-    public static void Request(string from, string to) => (_step, _change) = (Step.Requested, (from, to));
+    public static void Request(string? from, string to) => (_step, _change) = (Step.Requested, (from, to));
 
-    /// <summary>Answers as WinFsp does for a resolved path: with a relative link from the root.</summary>
+    /// <summary>Answers as WinFsp does for a resolved path: with a link.</summary>
     public static NtStatus Resolve(string path, out IoStatusBlock result, IntPtr buffer, IntPtr size)
     {
         var (from, to) = _change;
-        if (from != to)
+        if (from is not null && from != to)
             path = (to + path[Math.Min(from.Length, path.Length)..]).Replace(@"\\", @"\", StringComparison.Ordinal);
-        byte[] link = ReparsePoint.OfRelativeLink(path);
+        byte[] link = from is null ? ReparsePoint.OfAbsoluteLink(to) : ReparsePoint.OfRelativeLink(path);
         result = new IoStatusBlock { Status = (IntPtr)NtStatus.Reparse, Information = (nint)ReparsePoint.TagOf(link) };
         if (link.Length > Marshal.ReadIntPtr(size))
             return NtStatus.ReparsePointNotResolved;

@@ -126,6 +126,9 @@ internal static class ReparsePoint
     /// <summary>Builds the reparse data of a symlink to a relative Windows path.</summary>
     public static byte[] OfRelativeLink(string target) => Build(target, target, IsRelative);
 
+    /// <summary>Builds the reparse data of a symlink to a path that begins with a device name.</summary>
+    public static byte[] OfAbsoluteLink(string target) => Build(target, "", 0);
+
     /// <summary>Converts the reparse data of a new Windows symlink to an on-disk target.</summary>
     /// <param name="data">The reparse data.</param>
     /// <param name="map">Name mapping.</param>

@@ -35,7 +35,8 @@ internal sealed class FileCloser(
     NameBinder binder,
     ShareClaims sharing,
     MappedWrites mapped,
-    Sections sections)
+    Sections sections,
+    DirtyPageClaims dirty)
 {
     private readonly FileSystem _fs = fs;
     private readonly OpenFiles _open = open;
@@ -47,6 +48,7 @@ internal sealed class FileCloser(
     private readonly ShareClaims _sharing = sharing;
     private readonly MappedWrites _mapped = mapped;
     private readonly Sections _sections = sections;
+    private readonly DirtyPageClaims _dirty = dirty;
 
     /// <summary>Closes an open file and drops its inode reference.</summary>
     public void Close(OpenFile file)
@@ -56,6 +58,7 @@ internal sealed class FileCloser(
         if (_open.Remove(file))
             _fs.Close(file.Ino, hasNoLinks: false);
         _sections.Forget(file);
+        _dirty.Forget(file);
     }
 
     /// <summary>Marks an open file for deletion, if it may be deleted. Windows deletes it at a later cleanup.</summary>
@@ -93,7 +96,8 @@ internal sealed class FileCloser(
     public static bool HasNothingToCleanUp(OpenFile file, CleanupTasks tasks)
     {
         const CleanupTasks all = CleanupTasks.Delete | CleanupTasks.SetAllocation | CleanupTasks.SetArchive;
-        return (tasks & all) == 0 && !file.MustKeepWriteTime && !file.DeletesOnClose && !HasChangedStream(file);
+        return (tasks & all) == 0 && !file.MustKeepWriteTime && !file.DeletesOnClose && !file.IsDeletePending
+            && !HasChangedStream(file);
     }
 
     /// <summary>Performs the cleanup after the last handle of a file object is closed.</summary>
@@ -105,9 +109,10 @@ internal sealed class FileCloser(
         OpenFile file, CleanupTasks tasks, CancellationToken cancellationToken)
     {
         // The driver takes an evicted file for deleted already.
-        if (file.IsEvicted ? file.DeletesOnClose : (tasks & CleanupTasks.Delete) != 0)
+        bool isDue = file.IsEvicted ? file.DeletesOnClose : (tasks & CleanupTasks.Delete) != 0;
+        if (isDue || IsKeptOnlyByEviction(file))
         {
-            var status = await DeleteAsync(file, cancellationToken);
+            var status = await DeleteAsync(file, keepsPath: !isDue, cancellationToken);
             if (status != NtStatus.Success)
                 _events.DeletionFailed(file.Path, status);
             return status;
@@ -127,6 +132,12 @@ internal sealed class FileCloser(
             ? NtStatus.Success
             : StatusMap.Of(await TidyUpAsync(file, tasks, cancellationToken));
     }
+
+    // The application expects the file to be gone when it has closed its last handle.
+    private bool IsKeptOnlyByEviction(OpenFile file) =>
+        file is { IsEviction: false, Stream: null } and ({ IsDeletePending: true } or { DeletesOnClose: true })
+        && _open.ListOf(file.Ino).FindAll(other => other.Key == file.Key && !other.HasNoHandle) is [_, ..] handles
+        && handles.TrueForAll(static other => other.IsEviction);
 
     private static bool HasChangedStream(OpenFile file) =>
         file is { Stream: not null, HasWrittenSince: true, Deleted: null };
@@ -177,7 +188,7 @@ internal sealed class FileCloser(
         return (error, extents.Count > 0);
     }
 
-    private async ValueTask<NtStatus> DeleteAsync(OpenFile file, CancellationToken cancellationToken)
+    private async ValueTask<NtStatus> DeleteAsync(OpenFile file, bool keepsPath, CancellationToken cancellationToken)
     {
         // An eviction can also be the last handle of a file that an application has deleted.
         if (file is { IsEviction: true, DeletesOnClose: true })
@@ -191,7 +202,7 @@ internal sealed class FileCloser(
 
         if (file.Entry is not { } entry)
             return NtStatus.Success;
-        file.IsBeingDeleted = true;
+        file.IsBeingDeleted = !keepsPath;
         FsError error;
         for (int attempt = 1; ; attempt++)
         {
@@ -205,7 +216,7 @@ internal sealed class FileCloser(
         }
 
         // Windows has detached the path from its handles, too.
-        if (error is FsError.None or FsError.NotFound or FsError.Stale)
+        if (!keepsPath && error is FsError.None or FsError.NotFound or FsError.Stale)
             _open.Detach(file.Ino, file.Key);
         file.IsBeingDeleted = false;
         _sharing.ReleaseNames(file.Ino);

@@ -8,6 +8,7 @@ using ScoutFs.Driver.WinFsp.Links;
 using ScoutFs.Driver.WinFsp.Metadata;
 using ScoutFs.Driver.WinFsp.Names;
 using ScoutFs.Driver.WinFsp.Security;
+using ScoutFs.Driver.WinFsp.Waiting;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
@@ -53,8 +54,14 @@ internal readonly record struct Creation()
     /// <summary>Whether the result may be Retry.</summary>
     public bool MayRetry { get; init; }
 
+    /// <inheritdoc cref="OpenRequest.MayPark"/>
+    public bool MayPark { get; init; }
+
+    /// <inheritdoc cref="OpenRequest.Trips"/>
+    public byte Trips { get; init; }
+
     /// <summary>The parameters that it shares with an open.</summary>
-    public OpenRequest Request => new(Path, Options, Granted, ProcessId, MayRetry);
+    public OpenRequest Request => new(Path, Options, Granted, ProcessId, MayRetry) { MayPark = MayPark, Trips = Trips };
 }
 
 /// <summary>Creates files, directories and streams.</summary>
@@ -72,7 +79,8 @@ internal sealed class FileCreator(
     RemoteChangeWatcher? remoteChanges,
     ShareClaims sharing,
     ReparsePoints reparse,
-    LinkPaths links)
+    LinkPaths links,
+    OpenGate gate)
 {
     private readonly FileSystem _fs = fs;
     private readonly WinFspOptions _options = options;
@@ -88,6 +96,7 @@ internal sealed class FileCreator(
     private readonly ShareClaims _sharing = sharing;
     private readonly ReparsePoints _reparse = reparse;
     private readonly LinkPaths _links = links;
+    private readonly OpenGate _gate = gate;
 
     /// <summary>Creates a file, a directory or a stream, and opens it.</summary>
     /// <returns>The file; ObjectNameCollision if the name exists in any case; ObjectNameInvalid if the name cannot be
@@ -98,7 +107,7 @@ internal sealed class FileCreator(
             return OpenedFile.RetryAt(PathAlias.Strip(creation.Path));
 
         // The open is relative to an evicted handle, whose path leads nowhere.
-        if (NameEvictions.IsUnused(PathAlias.Strip(creation.Path)))
+        if (NameEvictions.IsUnused(creation.Path))
             return NtStatus.ObjectPathNotFound;
         if (_links.IsMisdirected(creation.Request, ino: 0))
             return NtStatus.SharingViolation;
@@ -228,7 +237,7 @@ internal sealed class FileCreator(
             var opened = error != FsError.None
                 ? StatusMap.Of(error)
                 : await _opener.OpenFoundAsync(
-                    creation.Request with { MayRetry = false }, made, entry,
+                    creation.Request with { MayRetry = false, MayPark = false }, made, entry,
                     stamp, cancellationToken);
             var claim = new ShareClaim(new ShareKey(ino), bits);
             if (opened.Status != NtStatus.Success)
@@ -274,13 +283,18 @@ internal sealed class FileCreator(
         if (status != NtStatus.ObjectNameNotFound)
             return status == NtStatus.Success ? NtStatus.ObjectNameCollision : status;
         status = await _binder.CheckRootsAsync(creation.Request, found, cancellationToken);
-        if (status != NtStatus.Success)
+
+        // Once the stream exists, the request cannot be sent again.
+        var planned = new OpenFile { Ino = found.Ino, Stream = xattr };
+        if (status == NtStatus.Success)
+            status = await _gate.PassAsync(planned, creation.Request, cancellationToken);
+        if (status is not (NtStatus.Success or NtStatus.Restart))
             return status;
         var error = await _fs.SetXattrAsync(found.Ino, xattr, [0], XattrMode.Create, cancellationToken);
         if (error != FsError.None)
             return StatusMap.Of(error);
         (status, var opened) = await _opener.OpenAsync(
-            creation.Path, creation.Options, creation.Granted, creation.ProcessId, cancellationToken, creation.Share);
+            creation.Request with { MayRetry = false, MayPark = false }, cancellationToken, creation.Share);
         if (status != NtStatus.Success)
             return status;
         _open.SetAllocation(opened.File, creation.AllocatedBytes);

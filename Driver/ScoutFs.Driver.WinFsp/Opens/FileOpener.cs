@@ -51,7 +51,8 @@ internal sealed class FileOpener(
     NameBinder binder,
     ShareClaims sharing,
     Sections sections,
-    LinkPaths links)
+    LinkPaths links,
+    ParkedOpens parked)
 {
     // WinFsp tracks longer paths in upper case.
     private const int MaxCachedPath = 1024;
@@ -74,6 +75,7 @@ internal sealed class FileOpener(
     private readonly ShareClaims _sharing = sharing;
     private readonly Sections _sections = sections;
     private readonly LinkPaths _links = links;
+    private readonly ParkedOpens _parked = parked;
 
     /// <summary>Looks up a path for the access check that precedes an open.</summary>
     /// <returns>The attributes and, if requested, the descriptor; ObjectNameNotFound, ObjectPathNotFound; Reparse if
@@ -89,33 +91,22 @@ internal sealed class FileOpener(
     }
 
     /// <summary>Opens an existing file, directory or stream.</summary>
-    /// <param name="path">Path.</param>
-    /// <param name="options">Create options.</param>
-    /// <param name="granted">The granted access.</param>
-    /// <param name="processId">PID of the caller.</param>
+    /// <param name="request">The open.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
     /// <param name="share">The share mode to enforce on other nodes.</param>
-    /// <param name="mayRetry">Whether the result may be Retry.</param>
     /// <returns>The file; an error as from <see cref="GetSecurityByNameAsync"/> or <see cref="OpenGate.PassAsync"/>;
     /// SharingViolation if Windows would confuse it with another open file, or if an open on another node or by
     /// another path conflicts; DeletePending.</returns>
     public ValueTask<NtResult<OpenedFile>> OpenAsync(
-        string path,
-        OpenOptions options,
-        AccessRights granted,
-        int processId,
-        CancellationToken cancellationToken,
-        FileShare share = ShareClaims.ShareAll,
-        bool mayRetry = false)
+        in OpenRequest request, CancellationToken cancellationToken, FileShare share = ShareClaims.ShareAll)
     {
-        if ((options & OpenOptions.IsReparsePoint) != 0 && _evictions.Find(path) is { } eviction)
-            return OpenForEvictionAsync(path, eviction, cancellationToken);
-        var request = new OpenRequest(path, options, granted, processId, mayRetry);
-        if (request.MustLeaveAlias)
-            return new(OpenedFile.RetryAt(PathAlias.Strip(path)));
+        if ((request.Options & OpenOptions.IsReparsePoint) != 0 && _evictions.Find(request.Path) is { } eviction)
+            return OpenForEvictionAsync(request.Path, eviction, cancellationToken);
+        if (request.MustLeaveAlias && !_evictions.IsCaller)
+            return new(OpenedFile.RetryAt(PathAlias.Strip(request.Path)));
 
         // The rename of an eviction opens its target's directory, which must not disturb other nodes.
-        var bits = _evictions.IsCaller ? ShareBits.None : ShareClaims.BitsOf(granted, share);
+        var bits = _evictions.IsCaller ? ShareBits.None : ShareClaims.BitsOf(request.Granted, share);
         return TryOpen(request, bits, out var opened) ? new(opened) : OpenSlowAsync(request, bits, cancellationToken);
     }
 
@@ -156,7 +147,9 @@ internal sealed class FileOpener(
             var stat = _stats.ToFileStat(found.Ino, found.ItemRef, metadata, file.IsDotName);
             if (_open.TryAdd(file, stamp, out _))
             {
-                if ((file.Next is null || !HasBusyPeers(file, found.ItemRef)) && _sharing.TryClaim(file, last, bits))
+                if ((file.Next is null || !HasBusyPeers(file, found.ItemRef))
+                    && _binder.CheckSharedPath(file, request).Status == NtStatus.Success
+                    && _sharing.TryClaim(file, last, bits))
                 {
                     opened = Opened(file, found.Path, stat);
                     return true;
@@ -220,18 +213,14 @@ internal sealed class FileOpener(
                 opened = await ClaimOrCloseAsync(request.Path, found, opened.Value, bits, cancellationToken);
             else
                 _fs.Close(found.Ino, hasNoLinks: false);
-            if (opened.Status == NtStatus.Success
-                && await _gate.JoinAsync(opened.Value.File, request, cancellationToken) is var joined
-                && joined != NtStatus.Success)
+            if (opened.Status == NtStatus.Success)
+                opened = await JoinOrCloseAsync(opened.Value, request, cancellationToken);
+            if (opened.Status == NtStatus.Restart
+                || (opened.Status == NtStatus.FileInvalid && attempt < NameLookup.MaxAttempts))
             {
-                _closer.Close(opened.Value.File);
-                if (joined != NtStatus.Retry)
-                    return joined;
                 continue;
             }
 
-            if (opened.Status == NtStatus.FileInvalid && attempt < NameLookup.MaxAttempts)
-                continue;
             if (opened.Status != NtStatus.ObjectNameCollision)
                 return opened;
             if (isAgain)
@@ -248,6 +237,25 @@ internal sealed class FileOpener(
             if (error != FsError.None)
                 return StatusMap.Of(error);
         }
+    }
+
+    // The last check, after the open was registered, so that opens which arrive together see each other.
+    private async ValueTask<NtResult<OpenedFile>> JoinOrCloseAsync(
+        OpenedFile opened, OpenRequest request, CancellationToken cancellationToken)
+    {
+        var file = opened.File;
+        var (status, shared) = _binder.CheckSharedPath(file, request);
+        if (status == NtStatus.Success)
+        {
+            status = file.HasMetOffline && await _parked.FindNeededAsync(file, request, cancellationToken) is not null
+                ? NtStatus.Park
+                : await _gate.PassAsync(file, request, cancellationToken);
+        }
+
+        if (status == NtStatus.Success)
+            return opened;
+        _closer.Close(file);
+        return shared is null ? status : OpenedFile.RetryAt(shared);
     }
 
     // Without these, other opens of a file do not concern a new one.
@@ -276,12 +284,9 @@ internal sealed class FileOpener(
         if (status != NtStatus.Success)
             return shared is null ? status : OpenedFile.RetryAt(shared);
 
-        if (found.Path.Length > 1 && _open.FindHolder(key)?.Ino != found.Ino)
-            return NtStatus.Success;
-
-        if (!request.IsQuery)
+        if (!request.IsQuery && _open.FindHolder(key)?.Ino == found.Ino)
             await _sections.RefreshAsync(found.Ino, _options.IsShared ? found.Item.DataVersion.Value : null);
-        return await _gate.PassAsync(found.Ino, request, cancellationToken);
+        return NtStatus.Success;
     }
 
     /// <summary>Opens an inode that the caller has found or created, and taken into use. Claims nothing.</summary>

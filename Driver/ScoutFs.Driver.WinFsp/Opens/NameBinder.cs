@@ -8,6 +8,7 @@ using ScoutFs.Driver.WinFsp.Waiting;
 using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
+using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 
@@ -36,7 +37,11 @@ internal sealed class NameBinder(
                 return status;
             if (holder is not null)
                 status = await FreeAsync(request with { Path = file.Path }, file.Entry, holder, cancellationToken);
-            if (status != NtStatus.Success)
+
+            // A rename uses only the path of this handle, which can therefore share the old directory's node.
+            if (status == NtStatus.RetryByAlias && request.IsRenameTarget)
+                file.Key = default;
+            else if (status != NtStatus.Success)
                 return status;
         }
 
@@ -52,6 +57,29 @@ internal sealed class NameBinder(
         open.FindHolder(open.KeyOf(request.Path)) is { } holder
             ? FreeAsync(request, null, holder, cancellationToken)
             : new(NtStatus.Success);
+
+    /// <summary>Ensures that all data handles of one name share one path of the driver, and with it their locks,
+    /// oplocks and pages. That path is an alias only for readers of a name that an older file has not given up.
+    /// </summary>
+    /// <returns>Success; Retry with the path that a registered open must use instead; SharingViolation.</returns>
+    public NtResult<string?> CheckSharedPath(OpenFile file, in OpenRequest request)
+    {
+        if (!open.HasAliases || file.IsDirectory || ShareClaims.BitsOf(file.Granted) == ShareBits.None)
+            return NtStatus.Success;
+        var name = NameOf(file);
+        var peer = open.ListOf(file.Ino).FindLast(other => other != file && other.Key != default
+            && NameOf(other) == name && other.HasDataAccess && (!other.HasNoHandle || other.HasReadPages));
+        bool isTaken = open.FindHolder(name) is { } holder && holder.Ino != file.Ino;
+        string path = peer?.Path ?? (isTaken ? file.Path : PathAlias.Strip(file.Path));
+        if (open.KeyOf(path) == file.Key)
+            return NtStatus.Success;
+        if (request.MayUseAlias)
+            return new(NtStatus.Retry, path);
+        events.NameStillOpen(file.Path);
+        return NtStatus.SharingViolation;
+
+        static PathKey NameOf(OpenFile file) => file.AliasOf == default ? file.Key : file.AliasOf;
+    }
 
     /// <summary>Lists the directory handles that concern an open and have an outdated path; null: none.</summary>
     /// <remarks>That includes the last component for a rename, which opens its target's directory for writing.
@@ -81,14 +109,44 @@ internal sealed class NameBinder(
             : NtStatus.Success;
     }
 
-    /// <summary>Starts to move the handles of a file to its new path, if another node has renamed it.</summary>
+    /// <summary>Moves the handles of a file to its new path, if another node has renamed it.</summary>
     public async ValueTask FollowAsync(ulong ino, CancellationToken cancellationToken)
     {
         foreach (var file in open.ListOf(ino).Where(IsFollowed).DistinctBy(static file => file.Key))
             _ = await StartEvictionAsync(file, file.IsDirectory, mayRename: true, cancellationToken);
+        await evictions.WaitBrieflyAsync(ino, cancellationToken);
 
         static bool IsFollowed(OpenFile file) =>
-            file is { Stream: null, HasNoHandle: false, Entry: not null } && PathAlias.LengthIn(file.Path) == 0;
+            file is { Stream: null, HasNoHandle: false, Entry: not null } && file.AliasOf == default;
+    }
+
+    /// <summary>Returns a function that finds the path at which a delayed open continues.</summary>
+    /// <remarks>That is its own, as if it were made later. But an open that may be relative to a handle follows that
+    /// handle's file, and a reader follows its file to another name instead of finding none.</remarks>
+    public Func<CancellationToken, Task<NtResult<string>>> Track(OpenRequest request, FoundPath found)
+    {
+        string path = PathAlias.Strip(request.Path);
+        bool isBelowHandle = Array.Exists(found.Ancestors ?? [], ino => ino != FormatConstants.RootIno && IsHeld(ino));
+        bool isHeld = IsHeld(found.Ino);
+        return async end =>
+        {
+            int slash = PathParts.NameStart(path) - 1;
+            if (isBelowHandle && IsGone(await CheckPathAsync(found.Directory, path[..slash], end)))
+            {
+                if (await PathOfAsync(found.Directory, end) is not { } directory)
+                    return NtStatus.ObjectPathNotFound;
+                path = directory + path[slash..];
+            }
+
+            var status = await CheckPathAsync(found.Ino, path, end);
+            bool follows = found.Status == NtStatus.Success && found.Item.Nlink == 1U && IsGone(status)
+                && (isHeld || (request.IsReadOnly && status != NtStatus.FileInvalid));
+            return follows && await PathOfAsync(found.Ino, end) is { } own
+                ? own + path[PathParts.NameEnd(path)..]
+                : path;
+        };
+
+        bool IsHeld(ulong ino) => open.ListOf(ino).Exists(file => gate.MayBeRoot(file, request.ProcessId));
     }
 
     /// <summary>Whether the path by which the driver knows an open no longer leads to its file.</summary>
@@ -169,11 +227,15 @@ internal sealed class NameBinder(
         // The driver keeps its rename lock while it repeats the open of a stream's main file, which is a query.
         if (request.IsQuery)
             return NtStatus.RetryByAlias;
-        status = gate.IsRecalling(path) ? NtStatus.Success : await gate.PassAsync(ino, request, cancellationToken);
-        if (status != NtStatus.Success)
+        var evicting = new OpenFile { Ino = ino, Key = key, Stream = holder.Stream };
+        status = await gate.PassAsync(evicting, request, cancellationToken);
+        if (status is not (NtStatus.Success or NtStatus.Restart))
             return status;
-        if (await StartEvictionAsync(holder, isNeeded: true, request.MayRetry, cancellationToken) is { } eviction
-            && await evictions.WaitAsync(eviction, request, cancellationToken))
+
+        // The handle of a running eviction may be all that holds the path.
+        var eviction = (holder.IsEviction || holder.HasNoHandle ? evictions.Find(ino) : null)
+            ?? await StartEvictionAsync(holder, isNeeded: true, request.MayRetry, cancellationToken);
+        if (eviction is not null && await evictions.WaitAsync(eviction, request, cancellationToken))
         {
             return NtStatus.Retry;
         }
@@ -182,7 +244,7 @@ internal sealed class NameBinder(
             return NtStatus.Success;
         if (cancellationToken.IsCancellationRequested)
             return NtStatus.Cancelled;
-        if (request.MayUseAlias)
+        if (request.MayUseAlias || (request.IsRenameTarget && holder.IsDirectory))
             return NtStatus.RetryByAlias;
         events.NameStillOpen(path);
         return NtStatus.SharingViolation;
@@ -193,8 +255,9 @@ internal sealed class NameBinder(
         OpenFile holder, bool isNeeded, bool mayRename, CancellationToken cancellationToken)
     {
         var (path, key) = (holder.Path, holder.Key);
-        var status = await CheckPathAsync(holder.Ino, path, cancellationToken);
-        if (!IsGone(status) || key != open.KeyOf(path))
+        var found = await paths.FollowAsync(path, new byte[NameLookup.BufferBytes], false, cancellationToken);
+        ulong successor = found.Status == NtStatus.Success ? found.Ino : 0;
+        if (successor == holder.Ino || (successor == 0 && !IsGone(found.Status)) || key != open.KeyOf(path))
             return null;
         var (_, item) = await fs.GetAttributesAsync(holder.Ino, cancellationToken);
         var targets = new List<string?>();
@@ -209,32 +272,40 @@ internal sealed class NameBinder(
         if (isNeeded && !holder.IsDirectory)
             targets.Add(null);
         return targets.Count == 0 || cancellationToken.IsCancellationRequested || !gate.MayEvict(holder)
-            || !gate.TryPass(path, flushes: false)
+            || !gate.IsOpen(holder.Ino)
             ? null
-            : evictions.Start(path, holder, key, [.. targets], isReused: status == NtStatus.FileInvalid);
+            : evictions.Start(path, holder, key, [.. targets], successor);
     }
 
     // The current path of an open file; null if it is unknown, or if the driver has given a part of it to other opens.
     private async ValueTask<string?> FindPathAsync(OpenFile file, CancellationToken cancellationToken)
     {
         var (status, entry) = await FindEntryAsync(file, cancellationToken);
-        if (status != NtStatus.Success)
+        if (status != NtStatus.Success || await PathOfAsync(entry.Directory, cancellationToken) is not { } directory)
             return null;
-        string path = '\\' + map.Decode(entry.Name);
-        for (ulong directory = entry.Directory; directory != FormatConstants.RootIno;)
-        {
-            var (error, link) = await fs.GetParentAsync(directory, cancellationToken);
-            if (error != FsError.None || path.Length > short.MaxValue)
-                return null;
-            (path, directory) = ($@"\{map.Decode(link.Name)}{path}", link.Directory);
-        }
-
+        string path = $@"{directory}\{map.Decode(entry.Name)}";
         var found = await paths.FollowAsync(path, new byte[NameLookup.BufferBytes], false, cancellationToken);
         var parent = open.FindHolder(open.KeyOf(path[..Math.Max(1, PathParts.NameStart(path) - 1)]));
         return found.Status == NtStatus.Success && found.Ino == file.Ino && open.FindHolder(open.KeyOf(path)) is null
             && (parent is null || parent.Ino == found.Directory) && open.ListStaleDirectories(found, false) is null
             ? path
             : null;
+    }
+
+    // The path of an inode's first link, which is empty for the root; null if it has none.
+    private async ValueTask<string?> PathOfAsync(ulong ino, CancellationToken cancellationToken)
+    {
+        string path = "";
+        for (ulong at = ino; at != FormatConstants.RootIno;)
+        {
+            var (error, link) = await fs.GetParentAsync(at, cancellationToken);
+            if (error != FsError.None || path.Length > short.MaxValue)
+                return null;
+            (path, at) = ($@"\{map.Decode(link.Name)}{path}", link.Directory);
+        }
+
+        // An older name in another case may hide it.
+        return path.Length == 0 || await CheckPathAsync(ino, path, cancellationToken) == NtStatus.Success ? path : null;
     }
 
     // Success: the entry leads to the inode. ObjectNameNotFound: it does not exist. FileInvalid: it leads to another.

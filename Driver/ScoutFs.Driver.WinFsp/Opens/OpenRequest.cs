@@ -34,6 +34,18 @@ internal readonly record struct OpenRequest(
     private const uint OpenDisposition = 1;
     private const uint OpenIfDisposition = 3;
 
+    /// <summary>Whether the result may be Park.</summary>
+    public bool MayPark { get; init; }
+
+    /// <summary>How often it has come back from the wait volume.</summary>
+    public byte Trips { get; init; }
+
+    /// <summary>It has asked for all rights that it can get, and for no data access in particular.</summary>
+    public bool WantsMaximum { get; init; }
+
+    /// <summary>Windows opens the directory of a rename's target.</summary>
+    public bool IsRenameTarget { get; init; }
+
     /// <summary>It changes no existing file.</summary>
     public bool IsReadOnly => (Granted & ~(Queries | AccessRights.ReadData | AccessRights.Execute)) == 0
         && (uint)Options >> DispositionShift is OpenDisposition or OpenIfDisposition;
@@ -47,7 +59,8 @@ internal readonly record struct OpenRequest(
     /// <summary>It has a <see cref="PathAlias"/>, although it must use the file's own path.</summary>
     public bool MustLeaveAlias => MayRetry && PathAlias.LengthIn(Path) != 0 && !IsReadOnly;
 
-    /// <summary>It is a query by path, or the driver's open of a stream's main file. Both look alike, and an alias
-    /// serves them as well as the file's own path.</summary>
-    public bool IsQuery => MayUseAlias && (Granted & ~Queries) == 0 && (Options & OpenOptions.IsReparsePoint) != 0;
+    /// <summary>It is a query by path or by an agent, or the driver's open of a stream's main file. These look alike,
+    /// and an alias serves them as well as the file's own path.</summary>
+    public bool IsQuery => MayUseAlias && (Granted & ~Queries) == 0
+        && (Options & (OpenOptions.IsReparsePoint | OpenOptions.NeverRecalls)) != 0;
 }

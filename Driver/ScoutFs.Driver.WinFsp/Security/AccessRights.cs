@@ -22,6 +22,8 @@ internal enum AccessRights : uint
     WriteOwner = 0x80000,
     Synchronize = 0x100000,
     All = 0x1f01ff,
+    MaximumAllowed = 0x2000000,
+    Data = ReadData | WriteData | AppendData | Execute,
 
     // Generic rights each map to several specific ones. Applications put them into ACLs.
     GenericAll = 0x10000000,

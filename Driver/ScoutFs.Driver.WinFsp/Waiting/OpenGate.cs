@@ -1,7 +1,7 @@
 using System;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Driver.WinFsp.Contents;
 using ScoutFs.Driver.WinFsp.Names;
 using ScoutFs.Driver.WinFsp.Opens;
 using ScoutFs.Volume.Format;
@@ -12,13 +12,6 @@ namespace ScoutFs.Driver.WinFsp.Waiting;
 /// <summary>Decides whether a request that holds the driver's rename lock may take the lock of an open file. That
 /// applies to opens, evictions, renames and notifications.</summary>
 /// <remarks>Behind a waiting request of that file, it would block all renames and then all opens.</remarks>
-/// <param name="fs">The filesystem.</param>
-/// <param name="open">The open files.</param>
-/// <param name="recalls">The requests that wait for offline data.</param>
-/// <param name="policy">Decides who may recall.</param>
-/// <param name="unanswered">All pending requests.</param>
-/// <param name="monitor">Reports queued renames.</param>
-/// <param name="time">The clock.</param>
 internal sealed class OpenGate(
     FileSystem fs,
     OpenFiles open,
@@ -28,18 +21,19 @@ internal sealed class OpenGate(
     RenameLockMonitor monitor,
     TimeProvider time)
 {
-    // How long after the start of a recall an open still waits for its end.
-    private static readonly TimeSpan KernelTimeout = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan ReaderTimeout = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan WriterTimeout = TimeSpan.FromSeconds(25);
+    // How long an open that cannot be parked waits for a recall. One from kernel mode cannot give way to renames.
+    private static readonly TimeSpan KernelTimeout = TimeSpan.FromSeconds(1.5);
+    private static readonly TimeSpan UserTimeout = TimeSpan.FromSeconds(20);
 
     // Allowance for disk latency.
     private static readonly TimeSpan DiskTimeout = TimeSpan.FromMilliseconds(250);
 
-    // A program may read the online part of a file without a pause.
-    private const int MaxRaceTicks = 8;
+    // How long the handles of an offline file must have been idle. A program may read its online part without a pause.
+    private static readonly TimeSpan OpenPause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan MaxOpenDelay = TimeSpan.FromMilliseconds(800);
+    private static readonly TimeSpan NotificationPause = TimeSpan.FromSeconds(2);
 
-    private readonly LockRaces _races = new(open, time);
+    private readonly Lock _mutex = new();
 
     /// <summary>The opens that have given way, or were redirected.</summary>
     /// <remarks>A relative open comes back as a full path. Its root handle must keep that path meanwhile, because only
@@ -51,52 +45,32 @@ internal sealed class OpenGate(
     public Func<ulong, bool> TryPoll { get; set; } = static _ => false;
 
     /// <summary>Whether no request of the file waits long, or is about to.</summary>
-    public bool IsOpen(ulong ino) => recalls.AgeOf(ino) is null && (!unanswered.IsStalled(ino, TimeSpan.MinValue)
+    public bool IsOpen(ulong ino) => !recalls.Locks(ino) && (!unanswered.IsStalled(ino, TimeSpan.MinValue)
         || !(unanswered.IsStalled(ino, DiskTimeout)
             || (fs.TryGetAttributes(ino, out var item) && item.OfflineBlocks != 0UL)));
 
-    /// <summary>Checks a registered open for the last time.</summary>
-    /// <returns>Success; RetryByAlias; FileIsOffline; Cancelled; Retry if it must start again, because a request of its
-    /// file waits or the file has come online or was deleted.</returns>
-    public async ValueTask<NtStatus> JoinAsync(OpenFile file, OpenRequest request, CancellationToken cancellationToken)
+    /// <summary>Waits until a registered open, or the eviction of one, may take the lock of its path.</summary>
+    /// <returns>Success; Park; RetryByAlias; FileIsOffline; Cancelled; Restart if the file may have changed.</returns>
+    public ValueTask<NtStatus> PassAsync(OpenFile file, OpenRequest request, CancellationToken cancellationToken)
     {
         // The driver writes the modified pages before it overwrites a file.
         if (request.Overwrites && file.Stream is null && IsOffline(file) && open.HasOther(file, static (other, own) =>
             other.Key == own.Key && other is { HasQueriedSize: true, HasReadPages: true, MayHaveDirtyPages: true }))
         {
             if (policy.FindRequester(file) is not null)
-                recalls.Ask(file.Ino, 0, needsAll: true);
-            return NtStatus.FileIsOffline;
+                recalls.Ask(file.Ino);
+            return new(NtStatus.FileIsOffline);
         }
 
-        var key = file.Key;
-        for (int tick = 0; ; tick++)
-        {
-            var status = IsOffline(file) ? _races.TryJoin(file, request) : NtStatus.Success;
-            if (status == NtStatus.RetryByAlias)
-                return status;
-            bool hasPeers = open.HasOther(file, static (other, own) => other.Key == own.Key);
-            if (hasPeers && recalls.AgeOf(file.Ino) is not null)
-                return NtStatus.Retry;
-            if (status == NtStatus.Success || tick == MaxRaceTicks)
-            {
-                if (hasPeers)
-                    recalls.NoteAdmission(file.Ino);
-                return tick == 0 || IsOffline(file) ? NtStatus.Success : NtStatus.Retry;
-            }
-
-            using var wait = monitor.BeginWait(holdsLock: true);
-            await Task.Delay(RenameLockMonitor.Tick, time, cancellationToken)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (cancellationToken.IsCancellationRequested)
-                return NtStatus.Cancelled;
-            if (file.Key != key)
-                return NtStatus.Retry;
-        }
+        bool isPrompt = file.Stream is not null || request.Trips > 1 || (request.IsQuery && !policy.HasLongWaits);
+        var pause = isPrompt ? TimeSpan.Zero : OpenPause;
+        return TryAdmit(file, pause) ? new(NtStatus.Success)
+            : request.IsQuery ? new(NtStatus.RetryByAlias)
+            : new(WaitAsync(file, request, pause, cancellationToken));
     }
 
     /// <summary>Whether a request for a path, or for one below it, waits for a recall.</summary>
-    public bool IsRecalling(string path) => recalls.Any(file => open.IsAtOrBelow(file, path));
+    public bool IsRecalling(string path) => recalls.All.Any(request => open.IsAtOrBelow(request.File, path));
 
     /// <summary>Blocks while a rename is queued behind a waiting open.</summary>
     public void WaitForRenames()
@@ -119,37 +93,23 @@ internal sealed class OpenGate(
     public bool WouldWritebackWait(OpenFile file) =>
         file is { HasReadPages: true, MayHaveDirtyPages: true } && IsOffline(file);
 
-    /// <summary>Whether the driver may take the lock of a path now.</summary>
-    /// <param name="path">The path.</param>
-    /// <param name="flushes">It then writes the modified pages, as for a notification.</param>
-    public bool TryPass(string path, bool flushes = true)
+    /// <summary>Whether a notification may take the lock of a path now, and write its modified pages.</summary>
+    public bool TryPass(string path)
     {
-        var key = open.KeyOf(path);
-        if (open.FindHolder(key) is not { } holder)
-            return (path.Length > 1 || IsOpen(FormatConstants.RootIno)) && _races.TryNotify(key, offline: null);
+        if (open.FindHolder(open.KeyOf(path)) is not { } holder)
+            return path.Length > 1 || IsOpen(FormatConstants.RootIno);
 
         // Another node may have released the file.
-        if (flushes && !fs.TryGetAttributes(holder.Ino, out _)
+        if (!fs.TryGetAttributes(holder.Ino, out _)
             && open.ListOf(holder.Ino).Exists(static file => file is { HasReadPages: true, MayHaveDirtyPages: true })
             && TryPoll(holder.Ino))
         {
             return false;
         }
 
-        if (!IsOpen(holder.Ino) || (flushes && open.ListOf(holder.Ino).Exists(WouldWritebackWait))
-            || !_races.TryNotify(key, IsOffline(holder) ? holder : null, isRepeated: flushes))
-        {
-            return false;
-        }
-
-        recalls.NoteAdmission(holder.Ino);
-        return true;
+        return IsOpen(holder.Ino) && !open.ListOf(holder.Ino).Exists(WouldWritebackWait)
+            && (!IsOffline(holder) || IsIdle(holder, NotificationPause));
     }
-
-    /// <summary>Waits until no request of a file waits long.</summary>
-    /// <returns>Success; Retry; RetryByAlias; FileIsOffline; Cancelled.</returns>
-    public ValueTask<NtStatus> PassAsync(ulong ino, OpenRequest request, CancellationToken cancellationToken) =>
-        IsOpen(ino) ? new(NtStatus.Success) : new(WaitAsync(ino, request, cancellationToken));
 
     private bool IsOffline(OpenFile file) =>
         fs.TryGetAttributes(file.Ino, out var item) ? item.OfflineBlocks != 0UL : file.HasMetOffline;
@@ -157,32 +117,52 @@ internal sealed class OpenGate(
     private bool IsRootOfResentOpen(OpenFile root) => Resent.HasOpens
         && Resent.ListCallersBelow(PathAlias.Strip(root.Path)).Exists(processId => MayBeRoot(root, processId));
 
-    private async Task<NtStatus> WaitAsync(ulong ino, OpenRequest request, CancellationToken cancellationToken)
+    // A stream has the lock of the open that the driver has made of its main file.
+    private bool TryAdmit(OpenFile file, TimeSpan pause)
     {
-        bool needsNoRecall = request.IsQuery || request.Options.HasFlag(OpenOptions.NeverRecalls)
-            || !PathParts.StreamOf(request.Path).IsEmpty;
-        var timeout = !request.MayRetry ? KernelTimeout : request.MayUseAlias ? ReaderTimeout : WriterTimeout;
-        using var wait = monitor.BeginWait(holdsLock: true);
-        for (var contention = monitor.Contention; !IsOpen(ino);)
+        if (!IsOpen(file.Ino) && open.HasOther(file, static (other, own) =>
+            own.Stream is null ? other.Key == own.Key : other.MayBeMainOfStream))
         {
-            var age = recalls.AgeOf(ino);
-            bool isContended = contention.IsCompleted;
-            if (request.IsQuery || (request.MayUseAlias && age is not null
-                && (needsNoRecall || isContended || age > timeout)))
-            {
-                return NtStatus.RetryByAlias;
-            }
-
-            if (isContended && request.MayRetry && monitor.TryYield(request.Path))
-                return NtStatus.Retry;
-            if (age > timeout || (isContended && age is not null))
-                return NtStatus.FileIsOffline;
-            if (cancellationToken.IsCancellationRequested)
-                return NtStatus.Cancelled;
-            contention = isContended ? monitor.Contention : contention;
-            await unanswered.WaitForProgressAsync(ino, RenameLockMonitor.Tick, cancellationToken);
+            return false;
         }
 
-        return NtStatus.Success;
+        if (!IsOffline(file))
+            return true;
+        lock (_mutex)
+        {
+            bool isIdle = IsIdle(file, pause);
+            if (isIdle && file.HasDataAccess)
+                file.UsedAt = time.GetTimestamp();
+            return isIdle;
+        }
+    }
+
+    // The daemon sees a read only after it has the file's lock, and programs read right after their open and after
+    // another read. Reads only set a flag, so a use counts from the time when it is noticed.
+    private bool IsIdle(OpenFile file, TimeSpan pause)
+    {
+        var users = open.ListOf(file.Ino).FindAll(user => user.Key == file.Key && (!user.HasNoHandle || user.MayMap));
+        foreach (var user in users.Where(static user => user.WasUsed))
+            (user.UsedAt, user.WasUsed) = (time.GetTimestamp(), false);
+        return users.TrueForAll(user => user.UsedAt == 0 || time.GetElapsedTime(user.UsedAt) >= pause);
+    }
+
+    private async Task<NtStatus> WaitAsync(
+        OpenFile file, OpenRequest request, TimeSpan pause, CancellationToken cancellationToken)
+    {
+        var (key, start, waited) = (file.Key, time.GetTimestamp(), TimeSpan.Zero);
+        using var wait = monitor.BeginWait(holdsLock: true);
+        for (; !TryAdmit(file, waited < MaxOpenDelay ? pause : TimeSpan.Zero); waited = time.GetElapsedTime(start))
+        {
+            // DispatcherWaits makes the open give way to renames, as long as Windows sends it again.
+            bool isLate = waited >= (request.MayRetry && monitor.CanYield(request.Path) ? UserTimeout : KernelTimeout);
+            if (recalls.Locks(file.Ino) && (request.MayPark || isLate))
+                return request.MayPark ? NtStatus.Park : NtStatus.FileIsOffline;
+            if (cancellationToken.IsCancellationRequested)
+                return NtStatus.Cancelled;
+            await unanswered.WaitForProgressAsync(file.Ino, RenameLockMonitor.Tick, cancellationToken);
+        }
+
+        return file.Key == key && IsOffline(file) ? NtStatus.Success : NtStatus.Restart;
     }
 }

@@ -1,11 +1,10 @@
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Linq;
-using System.Runtime.InteropServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Data;
-using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 
@@ -14,198 +13,125 @@ namespace ScoutFs.Driver.WinFsp.Waiting;
 /// <summary>On whose behalf a request waits for a recall.</summary>
 /// <param name="ProcessIds">The wait ends when all of these have exited; empty: they are unknown.</param>
 /// <param name="Limit">The timeout.</param>
-/// <param name="IsWriteback">It carries acknowledged data, so only the unmount ends it.</param>
 /// <param name="IsExtensible">An archive agent may extend the timeout.</param>
+/// <param name="IsParked">The request is an open on the wait volume, and holds no lock of the drive.</param>
 internal sealed record RecallRequester(
-    int[] ProcessIds, TimeSpan Limit, bool IsWriteback = false, bool IsExtensible = false);
+    int[] ProcessIds, TimeSpan Limit, bool IsExtensible = false, bool IsParked = false);
+
+/// <summary>The bytes that a request needs online; without a length, it is a change and needs all.</summary>
+internal readonly record struct NeededRange(ulong Offset, ulong? Length);
 
 /// <summary>Requests that wait for offline data to be recalled.</summary>
-/// <remarks>The recall continues after a timeout, so that a retry succeeds. Thread-safe.</remarks>
+/// <remarks>A wait fails only by its own timeout, its process's exit, an agent's call or the unmount. The recall
+/// continues after a timeout, so that a retry succeeds. Thread-safe.</remarks>
 internal sealed class RecallWaiters : IDisposable
 {
-    private const int MaxRequests = 10_000;
-    private const int MaxOfAProcess = 256;
-    private const int ExtentsAtATime = 64;
+    /// <summary>Timeouts above this are long.</summary>
+    public static readonly TimeSpan MaxShortWait = TimeSpan.FromSeconds(30);
 
-    // A program that has got a part of an offline file asks for the next within this time.
-    private static readonly TimeSpan Gap = TimeSpan.FromMilliseconds(500);
+    // Beyond this many background recalls, each further one covers a whole file.
+    private const int MaxRanges = 10_000;
+
     private static readonly TimeSpan ProcessCheckPeriod = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ExtensionLifetime = TimeSpan.FromMinutes(3);
 
     private readonly FileSystem _fs;
     private readonly TimeProvider _time;
-    private readonly RenameLockMonitor _monitor;
     private readonly CancellationTokenSource _ended = new();
-    private readonly CancellationToken _end;
     private readonly ITimer _processCheck;
+    private readonly ConcurrentDictionary<(ulong Ino, NeededRange Range), bool> _asked = new();
 
-    // Guarded by _mutex.
+    // Changed under _mutex, and read without it.
     private readonly Lock _mutex = new();
-    private readonly HashSet<Request> _requests = [];
-    private readonly Dictionary<int, int> _countByProcess = [];
-    private readonly HashSet<ulong> _asked = [];
-    private readonly Dictionary<ulong, FileState> _files = [];
-    private (TimeSpan Limit, long Since) _extension;
-
-    // Read without the lock, because it is usually false.
-    private volatile bool _hasFiles;
+    private readonly ConcurrentDictionary<ulong, Request[]> _requests = new();
+    private volatile Extension _extension = new(TimeSpan.Zero, 0);
 
     /// <summary>Creates an empty set.</summary>
-    public RecallWaiters(FileSystem fs, RenameLockMonitor monitor, TimeProvider time)
+    public RecallWaiters(FileSystem fs, TimeProvider time)
     {
-        _fs = fs;
-        _time = time;
-        _monitor = monitor;
-        _end = _ended.Token;
-        _processCheck = time.CreateTimer(_ => Sweep(), null, ProcessCheckPeriod, ProcessCheckPeriod);
+        (_fs, _time, Ending) = (fs, time, _ended.Token);
+        _processCheck = time.CreateTimer(_ => EndAbandoned(), null, ProcessCheckPeriod, ProcessCheckPeriod);
     }
 
-    /// <summary>Whether a process is still running. This is the only way to detect an abandoned request, because WinFsp
-    /// delays the file's cleanup until the request completes.</summary>
+    /// <summary>Canceled by <see cref="End"/>.</summary>
+    public CancellationToken Ending { get; }
+
+    /// <summary>Whether a process is still running. WinFsp reports no abandoned request.</summary>
     public Func<int, bool> IsRunning { get; set; } = static _ => true;
 
-    /// <summary>Extends the default timeout of current and future waits, for the next 3 minutes.</summary>
-    /// <remarks>The extension expires because an application cannot cancel its wait, and so must not wait long for an
-    /// agent that has exited.</remarks>
-    /// <param name="limit">The timeout, counted from the start of each wait.</param>
-    public void Extend(TimeSpan limit)
+    /// <summary>The timeout that an archive agent has asked for, counted from the start of each wait.</summary>
+    /// <remarks>It expires, because an application cannot cancel its wait for an agent that has exited.</remarks>
+    public TimeSpan ExtendedLimit
     {
-        lock (_mutex)
-            _extension = (limit, _time.GetTimestamp());
+        get => _time.GetElapsedTime(_extension.Since) < ExtensionLifetime ? _extension.Limit : TimeSpan.Zero;
+        set => _extension = new(value, _time.GetTimestamp());
     }
 
-    /// <summary>The number of waits that <see cref="GiveUp"/> can end.</summary>
-    public int CountEndable()
-    {
-        lock (_mutex)
-            return _requests.Count(static request => !request.Requester.IsWriteback);
-    }
+    /// <summary>The waiting requests.</summary>
+    public IEnumerable<Request> All => _requests.SelectMany(static pair => pair.Value);
 
-    /// <summary>Whether a request waits through an open that meets a condition.</summary>
-    public bool Any(Func<OpenFile, bool> matches)
-    {
-        lock (_mutex)
-            return _hasFiles && _requests.Any(request => matches(request.File));
-    }
+    /// <summary>Whether a waiting request holds the driver's lock of a file.</summary>
+    public bool Locks(ulong ino) =>
+        _requests.TryGetValue(ino, out var all) && Array.Exists(all, static one => !one.Requester.IsParked);
 
-    /// <summary>How long requests have waited for a file, apart from short gaps; null: none does.</summary>
-    public TimeSpan? AgeOf(ulong ino)
-    {
-        if (!_hasFiles)
-            return null;
-        lock (_mutex)
-        {
-            return _files.TryGetValue(ino, out var state)
-                && (state.Count > 0 || (IsRecent(state.ServedAt) && MayBeOffline(ino)))
-                ? _time.GetElapsedTime(state.Since)
-                : null;
-        }
-    }
-
-    /// <summary>Notes that the driver will take a file's lock under its rename lock. A request may get there first.
-    /// </summary>
-    public void NoteAdmission(ulong ino)
-    {
-        if (!MayBeOffline(ino))
-            return;
-        lock (_mutex)
-            StateOf(ino).AdmittedAt = _time.GetTimestamp();
-    }
-
-    /// <summary>Ends, as by a timeout, the waits that began right after an admission or meet a condition.</summary>
-    /// <returns>Their paths.</returns>
-    public List<string> GiveUp(Func<OpenFile, bool> isSuspect)
-    {
-        var paths = new List<string>();
-        lock (_mutex)
-        {
-            foreach (var request in _requests)
-            {
-                var state = _files[request.Ino];
-                bool hasRaced = state.AdmittedAt is { } admitted && _time.GetElapsedTime(admitted, state.Since) < Gap;
-                if (request.Requester.IsWriteback || request.Source.IsCancellationRequested
-                    || !(hasRaced || isSuspect(request.File)))
-                {
-                    continue;
-                }
-
-                paths.Add(request.File.Path);
-                _ = request.Source.CancelAsync();
-            }
-        }
-
-        return paths;
-    }
-
-    /// <summary>Runs an operation that may wait for a recall.</summary>
-    /// <param name="file">The file whose data it needs.</param>
-    /// <param name="requester">Who waits.</param>
-    /// <param name="offset">First byte that it needs.</param>
-    /// <param name="needsAll">Whether it also needs all data after that offset.</param>
-    /// <param name="step">The operation. It returns Cancelled on timeout.</param>
-    /// <param name="cancellationToken">Ends the wait early.</param>
-    /// <returns>The operation's result; Offline on timeout or if too many requests are waiting; Cancelled if the
-    /// calling process has exited; Isolated during unmount.</returns>
+    /// <summary>Runs a step that may wait for a recall, and that returns Cancelled when its token says so.</summary>
+    /// <returns>Its result; Offline on timeout; Cancelled if the process has exited; Isolated during unmount.</returns>
     public async ValueTask<(FsError Error, T Value)> RunAsync<T>(
         OpenFile file,
         RecallRequester requester,
-        ulong offset,
-        bool needsAll,
+        NeededRange range,
         Func<CancellationToken, ValueTask<(FsError Error, T Value)>> step,
-        CancellationToken cancellationToken = default)
+        CancellationToken cancellationToken)
     {
-        ulong ino = file.Ino;
-        using var source = new CancellationTokenSource();
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(source.Token, _end, cancellationToken);
-        var request = new Request(file, requester, offset, needsAll, source);
-        long start = _time.GetTimestamp();
-        using var timer = _time.CreateTimer(_ => CheckTimeout(request, start), null, requester.Limit, requester.Limit);
-        if (!TryAdd(request))
-            return (FsError.Offline, default!);
-        using var wait = _monitor.BeginWait(holdsLock: false);
+        var (ino, start, hasTimedOut) = (file.Ino, _time.GetTimestamp(), false);
+        using var source = CancellationTokenSource.CreateLinkedTokenSource(Ending, cancellationToken);
+        var request = new Request(ino, file, requester, range, source);
+        using var timer = _time.CreateTimer(_ => CheckTimeout(), null, requester.Limit, requester.Limit);
+        lock (_mutex)
+            _requests[ino] = [.. _requests.GetValueOrDefault(ino, []), request];
         try
         {
-            var (error, value) = await step(either.Token);
-            request.IsServed = error == FsError.None;
-            if (error != FsError.Cancelled || request.IsOfNobody || cancellationToken.IsCancellationRequested)
-                return (error, value);
-            if (_end.IsCancellationRequested)
-                return (FsError.Isolated, value);
-            Ask(ino, offset, needsAll);
+            var (error, value) = await step(source.Token);
+            if (error != FsError.Cancelled || !hasTimedOut)
+                return (error == FsError.Cancelled && Ending.IsCancellationRequested ? FsError.Isolated : error, value);
+            Ask(ino, range);
             return (FsError.Offline, value);
         }
         finally
         {
-            Remove(request);
+            lock (_mutex)
+            {
+                if ((_requests[ino] = Array.FindAll(_requests[ino], other => other.Source != source)) is [])
+                    _ = _requests.TryRemove(ino, out _);
+            }
         }
-    }
 
-    /// <summary>Lists the waiting requests, without process names.</summary>
-    public List<ProgramRequest> List()
-    {
-        lock (_mutex)
-            return [.. _requests.Select(static request => request.Description)];
-    }
-
-    /// <summary>Starts a background recall, so that the caller's retry can succeed.</summary>
-    /// <param name="ino">Inode number.</param>
-    /// <param name="offset">First byte.</param>
-    /// <param name="needsAll">Whether to also recall all data after that offset.</param>
-    public void Ask(ulong ino, ulong offset, bool needsAll)
-    {
-        lock (_mutex)
+        void CheckTimeout()
         {
-            if (_end.IsCancellationRequested || _asked.Count == MaxRequests || !_asked.Add(ino))
-                return;
+            hasTimedOut |= !requester.IsExtensible || _time.GetElapsedTime(start) >= ExtendedLimit;
+            if (hasTimedOut)
+                Cancel(request);
         }
+    }
 
-        _ = BringAsync(ino, offset, needsAll);
+    /// <summary>Starts a background recall, by default of the whole file.</summary>
+    public void Ask(ulong ino, NeededRange range = default)
+    {
+        range = _asked.Count < MaxRanges || range.Length == 0 ? range : default;
+        if (!Ending.IsCancellationRequested && _asked.TryAdd((ino, range), true))
+            _ = RecallAsync();
+
+        async Task RecallAsync()
+        {
+            _ = await _fs.RecallAsync(ino, range.Offset, (range.Offset + range.Length) ?? ulong.MaxValue, Ending);
+            _ = _asked.TryRemove((ino, range), out _);
+        }
     }
 
     /// <summary>Cancels all current and future waits.</summary>
     public void End()
     {
-        if (!_end.IsCancellationRequested)
+        if (!Ending.IsCancellationRequested)
             _ended.Cancel();
     }
 
@@ -217,146 +143,32 @@ internal sealed class RecallWaiters : IDisposable
         _ended.Dispose();
     }
 
-    // A one-byte read waits for its block like any other, which makes it visible to archive agents.
-    private async Task BringAsync(ulong ino, ulong offset, bool needsAll)
+    private void EndAbandoned()
     {
-        var extents = new List<DataExtent>();
-        byte[] unused = new byte[1];
-        while (true)
-        {
-            ulong length = needsAll ? ulong.MaxValue - offset : 1;
-            var (error, isLast) = await _fs.ListExtentsAsync(ino, offset, length, extents, ExtentsAtATime, _end);
-            if (error != FsError.None || extents.Count == 0)
-                break;
-            int offline = extents.FindIndex(static extent => extent.IsOffline);
-            if (offline >= 0)
-            {
-                offset = Math.Max(offset, extents[offline].Start * FormatConstants.SmallBlockBytes);
-                (error, _) = await _fs.ReadAsync(ino, offset, unused, _end);
-            }
-
-            if (error != FsError.None || !needsAll || (offline < 0 && isLast))
-                break;
-            if (offline < 0)
-                offset = extents[^1].End * FormatConstants.SmallBlockBytes;
-        }
-
-        lock (_mutex)
-            _ = _asked.Remove(ino);
-    }
-
-    private void CheckTimeout(Request request, long start)
-    {
-        lock (_mutex)
-        {
-            bool isExtended = request.Requester.IsExtensible && _time.GetElapsedTime(start) < _extension.Limit
-                && _time.GetElapsedTime(_extension.Since) < ExtensionLifetime;
-            if (!isExtended && _requests.Contains(request))
-                _ = request.Source.CancelAsync();
-        }
-    }
-
-    private bool TryAdd(Request request)
-    {
-        lock (_mutex)
-        {
-            int ofProcess = _countByProcess.GetValueOrDefault(request.ProcessId);
-            bool isFull = _requests.Count >= MaxRequests || (request.ProcessId != 0 && ofProcess == MaxOfAProcess);
-            if (isFull && !request.Requester.IsWriteback)
-                return false;
-            _countByProcess[request.ProcessId] = ofProcess + 1;
-            var state = StateOf(request.Ino);
-            if (AgeOf(request.Ino) is null)
-                state.Since = _time.GetTimestamp();
-            state.Count++;
-            return _requests.Add(request);
-        }
-    }
-
-    private void Remove(Request request)
-    {
-        lock (_mutex)
-        {
-            _ = _requests.Remove(request);
-            var state = _files[request.Ino];
-            state.Count--;
-            state.ServedAt = request.IsServed ? _time.GetTimestamp() : null;
-            if (--_countByProcess[request.ProcessId] is var left && left == 0)
-                _ = _countByProcess.Remove(request.ProcessId);
-        }
-    }
-
-    private bool IsRecent(long? timestamp) => timestamp is { } at && _time.GetElapsedTime(at) < Gap;
-
-    private bool MayBeOffline(ulong ino) => !_fs.TryGetAttributes(ino, out var item) || item.OfflineBlocks != 0UL;
-
-    private FileState StateOf(ulong ino)
-    {
-        _hasFiles = true;
-        return CollectionsMarshal.GetValueRefOrAddDefault(_files, ino, out _) ??= new FileState();
-    }
-
-    // Forgets idle files, and ends the requests of processes that have exited.
-    private void Sweep()
-    {
-        HashSet<int> exited;
-        lock (_mutex)
-        {
-            foreach (var (ino, state) in _files)
-            {
-                if (state.Count == 0 && !IsRecent(state.ServedAt) && !IsRecent(state.AdmittedAt))
-                    _ = _files.Remove(ino);
-            }
-
-            _hasFiles = _files.Count > 0;
-            exited = [.. _requests.SelectMany(static request => request.Requester.ProcessIds)];
-        }
-
+        var exited = All.SelectMany(static request => request.Requester.ProcessIds).ToHashSet();
         _ = exited.RemoveWhere(process => process == 0 || IsRunning(process));
+        foreach (var request in All.Where(one => one.Requester.ProcessIds is [_, ..] ids && exited.IsSupersetOf(ids)))
+            Cancel(request);
+    }
+
+    private void Cancel(Request request)
+    {
         lock (_mutex)
         {
-            foreach (var request in _requests)
-            {
-                if (request.ProcessId == 0 || !exited.IsSupersetOf(request.Requester.ProcessIds))
-                    continue;
-
-                // Cancel asynchronously: the continuation must not modify the set during this enumeration.
-                request.IsOfNobody = true;
+            if (_requests.GetValueOrDefault(request.Ino, []).Contains(request))
                 _ = request.Source.CancelAsync();
-            }
         }
     }
 
-    private sealed class FileState
+    /// <summary>A waiting request.</summary>
+    internal sealed record Request(
+        ulong Ino, OpenFile File, RecallRequester Requester, NeededRange Range, CancellationTokenSource Source)
     {
-        public int Count { get; set; }
-
-        public long Since { get; set; }
-
-        public long? ServedAt { get; set; }
-
-        public long? AdmittedAt { get; set; }
-    }
-
-    private sealed class Request(
-        OpenFile file, RecallRequester requester, ulong offset, bool isChange, CancellationTokenSource source)
-    {
-        public OpenFile File => file;
-
-        public ulong Ino { get; } = file.Ino;
-
-        public RecallRequester Requester => requester;
-
-        public int ProcessId => requester.ProcessIds.FirstOrDefault();
-
-        public bool IsServed { get; set; }
-
-        // For reads, only the first byte is known here.
+        /// <summary>What archive agents see, without the process name.</summary>
         public ProgramRequest Description => new(
-            file.Ino, offset, 1, isChange ? DataWaitOp.Write : DataWaitOp.Read, ProcessId, "");
-
-        public CancellationTokenSource Source => source;
-
-        public bool IsOfNobody { get; set; }
+            Ino, Range.Offset, Range.Length ?? 1, Range.Length is null ? DataWaitOp.Write : DataWaitOp.Read,
+            Requester.ProcessIds.FirstOrDefault(), "");
     }
+
+    private sealed record Extension(TimeSpan Limit, long Since);
 }

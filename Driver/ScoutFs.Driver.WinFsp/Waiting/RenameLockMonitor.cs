@@ -18,7 +18,6 @@ internal sealed class RenameLockMonitor : IDisposable
     public static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
 
     private const int YieldTicks = 6;
-    private const int SuspectTicks = 15;
     private const int StoppedTicks = 100;
 
     // Windows sends one open at most 32 times.
@@ -41,7 +40,6 @@ internal sealed class RenameLockMonitor : IDisposable
     private int _waits;
     private int _holders;
     private int _silentTicks;
-    private int _unexplainedTicks;
     private bool _isRunning;
 
     /// <summary>Creates an idle monitor.</summary>
@@ -54,9 +52,8 @@ internal sealed class RenameLockMonitor : IDisposable
     /// <summary>Opens <see cref="ProbePath"/> on the drive, and blocks.</summary>
     public Action Probe { get; set; } = static () => { };
 
-    /// <summary>Called while the holder of the lock waits inside the driver; with true if that has lasted long.
-    /// </summary>
-    public Action<bool> Blocked { get; set; } = static _ => { };
+    /// <summary>Whether no open has passed the lock for 10 s, while a request waits.</summary>
+    public bool IsBlocked => Volatile.Read(ref _silentTicks) >= StoppedTicks;
 
     /// <summary>Completes the next time that waiting opens must give way.</summary>
     public Task Contention => Volatile.Read(ref _contention).Task;
@@ -106,6 +103,13 @@ internal sealed class RenameLockMonitor : IDisposable
         return new Wait(this, holdsLock);
     }
 
+    /// <summary>Whether the opens of a path can give way once more.</summary>
+    public bool CanYield(string path)
+    {
+        lock (_mutex)
+            return _yields.GetValueOrDefault(path).Count < MaxYields;
+    }
+
     /// <summary>Whether Windows will still send the opens of a path again after the last contention.</summary>
     public bool TryYield(string path)
     {
@@ -125,13 +129,10 @@ internal sealed class RenameLockMonitor : IDisposable
 
     private void Check()
     {
-        int blockedTicks;
         lock (_mutex)
         {
             _silentTicks = _hasArrival || _waits == 0 ? 0 : _silentTicks + 1;
             _hasArrival = false;
-            _unexplainedTicks = _isProbing && _holders == 0 ? _unexplainedTicks + 1 : 0;
-            blockedTicks = Math.Min(_silentTicks, _unexplainedTicks + YieldTicks + 1);
             if (_silentTicks > 0 && _silentTicks % YieldTicks == 0)
                 Contend();
             if (_silentTicks > 0 && !_isProbing)
@@ -142,9 +143,6 @@ internal sealed class RenameLockMonitor : IDisposable
 
             _isRunning = _waits > 0 && _timer.Change(Tick, Timeout.InfiniteTimeSpan);
         }
-
-        if (blockedTicks >= SuspectTicks)
-            Blocked(blockedTicks >= StoppedTicks);
     }
 
     private void Contend()

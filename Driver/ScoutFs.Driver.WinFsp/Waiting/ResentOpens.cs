@@ -12,24 +12,24 @@ namespace ScoutFs.Driver.WinFsp.Waiting;
 internal sealed class ResentOpens(TimeSpan lifetime, TimeProvider time)
 {
     private readonly Lock _mutex = new();
-    private readonly List<(string Path, int ProcessId, ulong Ino, long Timestamp)> _opens = [];
+    private readonly List<(string Path, int ProcessId, ulong Tag, long Timestamp)> _opens = [];
     private volatile bool _hasOpens;
 
     /// <summary>Whether there may be any.</summary>
     public bool HasOpens => _hasOpens;
 
-    /// <summary>Notes that an open will be sent again, and the inode that it must reach, if any.</summary>
-    public void Add(string path, int processId, ulong ino = 0)
+    /// <summary>Notes that an open will be sent again, with a number that its arrival gets.</summary>
+    public void Add(string path, int processId, ulong tag = 0)
     {
         lock (_mutex)
         {
-            _opens.Add((PathAlias.Strip(path), processId, ino, time.GetTimestamp()));
+            _opens.Add((PathAlias.Strip(path), processId, tag, time.GetTimestamp()));
             RemoveExpired();
         }
     }
 
     /// <summary>Notes that an open has arrived.</summary>
-    /// <returns>The inode that it must reach; 0: any.</returns>
+    /// <returns>Its number; 0 if it was not sent before.</returns>
     public ulong Remove(string path, int processId)
     {
         path = PathAlias.Strip(path);
@@ -39,9 +39,9 @@ internal sealed class ResentOpens(TimeSpan lifetime, TimeProvider time)
             int index = _opens.FindIndex(open => open.ProcessId == processId && open.Path == path);
             if (index < 0)
                 return 0;
-            ulong ino = _opens[index].Ino;
+            ulong tag = _opens[index].Tag;
             _opens.RemoveAt(index);
-            return ino;
+            return tag;
         }
     }
 

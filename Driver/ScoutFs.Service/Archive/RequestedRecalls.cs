@@ -1,11 +1,7 @@
-using System;
 using System.Collections.Generic;
-using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Volume.Blocks;
-using ScoutFs.Volume.Data;
-using ScoutFs.Volume.Format;
+using ScoutFs.Driver;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 
@@ -17,9 +13,6 @@ namespace ScoutFs.Service.Archive;
 /// <param name="calls">Keeps the volume mounted while a recall runs, and cancels the recall at unmount.</param>
 internal sealed class RequestedRecalls(InFlightAdminCalls calls)
 {
-    private const ulong BlockBytes = FormatConstants.SmallBlockBytes;
-    private const int MaxExtents = 256;
-
     private readonly Lock _mutex = new();
 
     // Guarded by _mutex.
@@ -50,7 +43,7 @@ internal sealed class RequestedRecalls(InFlightAdminCalls calls)
     {
         try
         {
-            return await RecallAsync(fs, range.Ino, range.Offset, range.End, calls.Ending);
+            return await fs.RecallAsync(range.Ino, range.Offset, range.End, calls.Ending);
         }
         finally
         {
@@ -58,54 +51,5 @@ internal sealed class RequestedRecalls(InFlightAdminCalls calls)
                 _ = _running.Remove(range);
             calls.End();
         }
-    }
-
-    private static async Task<FsError> RecallAsync(
-        FileSystem fs, ulong ino, ulong offset, ulong end, CancellationToken cancellationToken)
-    {
-        var (error, _) = await fs.OpenForAgentAsync(ino, cancellationToken);
-        if (error != FsError.None)
-            return error;
-        try
-        {
-            var block = AlignedBuffer.Create((int)BlockBytes);
-            while (true)
-            {
-                (error, var offline) = await FindOfflineAsync(fs, ino, offset, end, cancellationToken);
-                if (error != FsError.None || offline.Count == 0)
-                    return error;
-                offset = Math.Max(offset, offline.Start * BlockBytes);
-                (error, int read) = await fs.ReadStagedAsync(ino, offset, block, cancellationToken);
-
-                // Offline blocks past EOF hold no file data.
-                if (error != FsError.None || read == 0)
-                    return error;
-            }
-        }
-        finally
-        {
-            fs.CloseForAgent(ino, hasNoLinks: false);
-        }
-    }
-
-    // Returns the first offline extent, or an empty extent if there is none.
-    private static async Task<(FsError Error, DataExtent Extent)> FindOfflineAsync(
-        FileSystem fs, ulong ino, ulong offset, ulong end, CancellationToken cancellationToken)
-    {
-        var extents = new List<DataExtent>();
-        bool isLast = false;
-        while (offset < end && !isLast)
-        {
-            (var error, isLast) = await fs.ListExtentsAsync(
-                ino, offset, end - offset, extents, MaxExtents, cancellationToken);
-            if (error != FsError.None || extents.Count == 0)
-                return (error, default);
-            var offline = extents.FirstOrDefault(static extent => extent.IsOffline);
-            if (offline.Count > 0)
-                return (FsError.None, offline);
-            offset = extents[^1].End * BlockBytes;
-        }
-
-        return (FsError.None, default);
     }
 }

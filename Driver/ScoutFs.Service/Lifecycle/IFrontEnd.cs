@@ -26,6 +26,9 @@ internal interface IFrontEnd : IAsyncDisposable
     /// <summary>Name of the transport to the kernel.</summary>
     string Transport { get; }
 
+    /// <summary>The call in which Windows programs wait for a slow recall; empty on other systems.</summary>
+    string RecallWaits => "";
+
     /// <summary>What the Linux kernel offers and lacks; null on other systems.</summary>
     KernelStatus? Kernel => null;
 

@@ -422,6 +422,7 @@ internal sealed class VolumeNode : IAsyncDisposable
             DataDevice = _plan.Data,
             Rid = _claim.Rid,
             Transport = Volatile.Read(ref _frontEnd)?.Transport ?? "",
+            RecallWaits = Volatile.Read(ref _frontEnd)?.RecallWaits ?? "",
             Kernel = Volatile.Read(ref _frontEnd)?.Kernel,
             StartedAtMs = _startedAt.ToUnixTimeMilliseconds(),
             Space = await GetSpaceAsync(cancellationToken),

@@ -81,9 +81,9 @@ internal static class DriveOptions
                 },
             },
             options => options.Windows.IsRecallLimitExplicit ? (ulong)options.Windows.RecallLimit.TotalSeconds : null,
-            "Windows: how long an application waits for a recall; others cannot change the file meanwhile") with
+            "Windows: how long an application waits for a recall; above 30, its open waits") with
         {
-            Default = "20, or 3600 with a tape store",
+            Default = "20; 3600 with tape; 57600 with a cold store",
         },
         List(
             "never_recall", (drive, value) => drive with { NeverRecallingPrograms = value },
@@ -96,6 +96,9 @@ internal static class DriveOptions
         List(
             "always_recall", (drive, value) => drive with { AlwaysRecallPrograms = value },
             drive => drive.AlwaysRecallPrograms, "programs that wait for a recall without a time limit"),
+        Switch(
+            "wait_volume", (drive, value) => drive with { UsesWaitVolume = value }, drive => drive.UsesWaitVolume,
+            "lets opens wait for recalls on a second, hidden volume"),
     ];
 
     /// <summary>Rejects generic options that the Windows front end cannot honor.</summary>

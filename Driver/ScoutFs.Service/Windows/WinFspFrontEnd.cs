@@ -41,6 +41,9 @@ internal sealed class WinFspFrontEnd : IFrontEnd
     public string Transport => "WinFsp";
 
     /// <inheritdoc/>
+    public string RecallWaits => _mount.RecallWaits;
+
+    /// <inheritdoc/>
     public Task Completion => _mount.Completion;
 
     /// <inheritdoc/>

@@ -46,6 +46,9 @@ public readonly record struct ShareKey(ulong Ino, uint Stream = 0)
 
     /// <summary>Whether a file is about to be deleted.</summary>
     public const uint PendingDeletion = 4;
+
+    /// <summary>Whether a Windows node may hold modified pages of a file.</summary>
+    public const uint DirtyPages = 6;
 }
 
 /// <summary>A claim of access and deny bits on one file.</summary>

@@ -39,7 +39,7 @@ internal sealed class RandomPrograms(
         string path = AnyPath();
         var options = random.NextInt32(4) == 0 ? OpenOptions.IsWriteThrough : OpenOptions.None;
         var file = random.NextInt32(3) == 0 ? await CreateAsync(path, options) : null;
-        file ??= (await windows.Opener.OpenAsync(path, options, Granted, 0, None)).Value.File;
+        file ??= (await windows.Opener.OpenAsync(new(path, options, Granted, 0), None)).Value.File;
         if (file is null)
             return;
         var tasks = CleanupTasks.None;
@@ -158,7 +158,7 @@ internal sealed class RandomPrograms(
         string path = $"{file.Path}:{(random.NextInt32(2) == 0 ? "Zone.Identifier" : "s")}";
         var options = file.IsWriteThrough ? OpenOptions.IsWriteThrough : OpenOptions.None;
         var stream = await CreateAsync(path, options)
-            ?? (await windows.Opener.OpenAsync(path, options, Granted, 0, None)).Value.File;
+            ?? (await windows.Opener.OpenAsync(new(path, options, Granted, 0), None)).Value.File;
         if (stream is null)
             return;
         byte[] bytes = new byte[random.NextInt32(MaxStreamBytes)];

@@ -46,7 +46,7 @@ internal sealed class TreeReader(FileSystem fs, WinFspOperations windows)
     private async Task<SeenFile> ReadFileAsync(string path)
     {
         var (status, opened) = await windows.Opener.OpenAsync(
-            path, OpenOptions.None, AccessRights.ReadData, 0, CancellationToken.None);
+            new(path, OpenOptions.None, AccessRights.ReadData, 0), CancellationToken.None);
         if (status != NtStatus.Success)
             return new SeenFile(0, [], new SortedDictionary<string, string> { ["opening"] = status.ToString() });
         var facts = opened.Stat;
@@ -99,7 +99,7 @@ internal sealed class TreeReader(FileSystem fs, WinFspOperations windows)
     private async Task<string> ReadStreamAsync(string path, ulong size)
     {
         var (status, opened) = await windows.Opener.OpenAsync(
-            path, OpenOptions.None, AccessRights.ReadData, 0, CancellationToken.None);
+            new(path, OpenOptions.None, AccessRights.ReadData, 0), CancellationToken.None);
         if (status != NtStatus.Success)
             return status.ToString();
         byte[] contents = new byte[size];

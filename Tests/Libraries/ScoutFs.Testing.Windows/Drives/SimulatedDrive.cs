@@ -54,13 +54,17 @@ public static class SimulatedDrive
             CancellationToken.None,
             SimulatedHost.IsOfAdministrator,
             SimulatedHost.DisableCache,
-            SimulatedHost.GetShareMode,
+            static () => new OpenDetails(
+                SimulatedHost.GetShareMode(), (Driver.WinFsp.Security.AccessRights)SimulatedHost.GetDesiredAccess(),
+                SimulatedHost.OpensTargetDirectory()),
             SimulatedHost.IsPosixRename);
         var kernel = new NtCalls(mount.Host) { Caller = System };
         mount.Evictions.GetCallerProcessId = static () => _isEvicting ? Environment.ProcessId : 0;
         mount.Evictions.EvictOnDrive = (path, targets, isConfirmed) =>
             Evict(kernel, options.MountPoint, path, targets, isConfirmed);
         mount.FlushVolume = drive => Flush(kernel, drive);
+        if (options.UsesWaitVolume)
+            await mount.StartWaitVolumeAsync(SimulatedHost.GetExport, SimulatedHost.DeviceNameOf(mount.Host));
         return mount;
     }
 

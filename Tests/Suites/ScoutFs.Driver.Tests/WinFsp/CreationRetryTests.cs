@@ -39,7 +39,7 @@ internal sealed unsafe class CreationRetryTests
         Assert.That((NtStatus)create(0, memory, response), Is.EqualTo(expected));
         Assert.That(_calls, Is.EqualTo(calls));
         Assert.That((_token, CallerToken.Current), Is.EqualTo(((IntPtr)0xabc, IntPtr.Zero)), "known meanwhile");
-        Assert.That((_share, CreationRetry.GetShareMode()), Is.EqualTo((FileShare.Read, ShareClaims.ShareAll)));
+        Assert.That((_share, CreationRetry.GetDetails().Share), Is.EqualTo((FileShare.Read, ShareClaims.ShareAll)));
         Assert.That((response[8], response[20]), Is.EqualTo(((byte)7, (byte)1)), "as after one call");
     }
 
@@ -73,7 +73,7 @@ internal sealed unsafe class CreationRetryTests
     {
         response[20]++;
         _token = CallerToken.Current;
-        _share = CreationRetry.GetShareMode();
+        _share = CreationRetry.GetDetails().Share;
         return ++_calls <= _collisions ? unchecked((int)NtStatus.ObjectNameCollision) : 0;
     }
 }

@@ -37,7 +37,7 @@ internal sealed class RepeatedLookupTests : WinFspFixture
     {
         await CheckNewFileAsync();
         Assert.That(await Fs.UnlinkAsync(Root, Name("a"), isRmdir: false, None), Is.EqualTo(FsError.None));
-        var (status, _) = await Windows.Opener.OpenAsync(@"\a", OpenOptions.None, ReadWrite, ProcessId, None);
+        var (status, _) = await Windows.Opener.OpenAsync(new(@"\a", OpenOptions.None, ReadWrite, ProcessId), None);
         Assert.That(status, Is.EqualTo(NtStatus.ObjectNameNotFound));
     }
 
@@ -90,7 +90,7 @@ internal sealed class RepeatedLookupTests : WinFspFixture
 
     private async Task<OpenedFile> OpenCheckedAsync()
     {
-        var (status, opened) = await Windows.Opener.OpenAsync(@"\a", OpenOptions.None, ReadWrite, ProcessId, None);
+        var (status, opened) = await Windows.Opener.OpenAsync(new(@"\a", OpenOptions.None, ReadWrite, ProcessId), None);
         Assert.That(status, Is.EqualTo(NtStatus.Success));
         return opened;
     }

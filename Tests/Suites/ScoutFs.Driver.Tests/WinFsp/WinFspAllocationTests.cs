@@ -42,7 +42,7 @@ internal sealed class WinFspAllocationTests : WinFspFixture
         long bytes = await MeasureAsync(() =>
         {
             bool isDone = CompletedResult.TryTake(
-                Windows.Opener.OpenAsync(@"\a", OpenOptions.None, ReadWrite, ProcessId, None), out var opened);
+                Windows.Opener.OpenAsync(new(@"\a", OpenOptions.None, ReadWrite, ProcessId), None), out var opened);
             Windows.Closer.Close(opened.Value.File);
             return isDone;
         });

@@ -208,7 +208,7 @@ internal sealed class WinFspContentTests : WinFspFixture
         time.Advance(TimeSpan.FromSeconds(2));
         Assert.That(await ExistsAsync(@"\f"), Is.EqualTo(NtStatus.Success));
         Assert.That((await TryOpenAsync(@"\f")).Status, Is.EqualTo(NtStatus.FileIsOffline));
-        var opening = Windows.Opener.OpenAsync(@"\f", 0, ReadWrite, 0, None, mayRetry: true).AsTask();
+        var opening = Windows.Opener.OpenAsync(new(@"\f", 0, ReadWrite, 0, MayRetry: true), None).AsTask();
         while (await Task.WhenAny(opening, Task.Delay(1)) != opening)
             time.Advance(TimeSpan.FromMilliseconds(100));
         Assert.That((await opening).Status, Is.EqualTo(NtStatus.Retry));
@@ -248,7 +248,7 @@ internal sealed class WinFspContentTests : WinFspFixture
         time.Advance(TimeSpan.FromMilliseconds(200));
         await CloseAsync(await OpenAsync(@"\f"));
         time.Advance(TimeSpan.FromSeconds(60));
-        var (status, _) = await Windows.Opener.OpenAsync(@"\f", 0, ReadWrite, 0, new CancellationToken(canceled: true));
+        var (status, _) = await Windows.Opener.OpenAsync(new(@"\f", 0, ReadWrite, 0), new(canceled: true));
         var opening = OpenAsync(@"\f");
         Assert.That((status, opening.IsCompleted), Is.EqualTo((NtStatus.Cancelled, false)));
         Windows.Unanswered.End(ino);

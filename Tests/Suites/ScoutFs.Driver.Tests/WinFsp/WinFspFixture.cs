@@ -62,7 +62,7 @@ internal abstract class WinFspFixture : MountedFixture
         var (status, _) = await Windows.Opener.GetSecurityByNameAsync(path, wantsDescriptor: true, None);
         return status != NtStatus.Success
             ? status
-            : await Windows.Opener.OpenAsync(path, options, granted, ProcessId, None);
+            : await Windows.Opener.OpenAsync(new(path, options, granted, ProcessId), None);
     }
 
     protected async Task<OpenFile> OpenAsync(

@@ -210,7 +210,7 @@ internal sealed partial class CrossDriveTests
         {
             long before = GC.GetAllocatedBytesForCurrentThread();
             var opening = windows.Opener.OpenAsync(
-                path, OpenOptions.None, AccessRights.WriteData, 1, cancellationToken);
+                new(path, OpenOptions.None, AccessRights.WriteData, 1), cancellationToken);
             if (opening.IsCompleted)
                 fewestBytes = Math.Min(fewestBytes, GC.GetAllocatedBytesForCurrentThread() - before);
             windows.Closer.Close((await opening).Value.File);

@@ -4,36 +4,46 @@ using System.Collections.Immutable;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Driver.WinFsp.Waiting;
 using ScoutFs.Volume.Primitives;
 
-namespace ScoutFs.Driver.WinFsp.Contents;
+namespace ScoutFs.Driver.WinFsp.Waiting;
 
 /// <summary>Decides which requests may recall offline data, and how long they wait for it.</summary>
-internal sealed class Recalls(WinFspOptions options, OpenFiles open, RecallWaiters recalls, WinFspEvents events)
+internal sealed class Recalls(
+    WinFspOptions options, OpenFiles open, RecallWaiters recalls, RenameLockMonitor monitor, WinFspEvents events)
 {
-    private static readonly RecallRequester Writeback = new([], Timeout.InfiniteTimeSpan, IsWriteback: true);
+    // A writeback carries acknowledged data, so only the unmount ends it.
+    private static readonly RecallRequester Writeback = new([], Timeout.InfiniteTimeSpan);
 
-    private readonly OpenFiles _open = open;
-    private readonly RecallWaiters _recalls = recalls;
-    private readonly WinFspEvents _events = events;
     private volatile WinFspOptions _options = options;
 
-    /// <summary>Runs a step that may wait for a recall, within the caller's time limit.</summary>
+    /// <summary>Whether the waits of any program have a long timeout.</summary>
+    public bool HasLongWaits => IsLimitLong || !_options.AlwaysRecallPrograms.IsEmpty;
+
+    private bool IsLimitLong => _options.RecallLimit > RecallWaiters.MaxShortWait
+        || (!_options.IsRecallLimitExplicit && recalls.ExtendedLimit > RecallWaiters.MaxShortWait);
+
+    /// <summary>Whether an open may recall data, and its waits have a long timeout.</summary>
+    public bool WaitsLong(OpenFile file) => _options.RecallsFiles && !file.NeverRecalls
+        && (IsLimitLong || IsAmong(_options.AlwaysRecallPrograms, file.ProcessId))
+        && !IsAmong(_options.NeverRecallingPrograms, file.ProcessId);
+
+    /// <inheritdoc cref="RecallWaiters.RunAsync"/>
     public async ValueTask<(FsError Error, T Value)> RecallAsync<T>(
         OpenFile file,
         RecallRequester requester,
-        ulong offset,
-        bool needsAll,
+        NeededRange range,
         Func<CancellationToken, ValueTask<(FsError Error, T Value)>> step,
         CancellationToken cancellationToken = default)
     {
-        file.HasMetOffline = true;
-        if (_recalls.AgeOf(file.Ino) is null)
-            _events.RecallBegun(file.Path);
-        var result = await _recalls.RunAsync(file, requester, offset, needsAll, step, cancellationToken);
+        if (!file.HasWaited)
+            events.RecallBegun(file.Path);
+        file.HasMetOffline = file.HasWaited = true;
+        using RenameLockMonitor.Wait? wait = requester.IsParked ? null : monitor.BeginWait(holdsLock: false);
+        var result = await recalls.RunAsync(file, requester, range, step, cancellationToken);
+        file.WasUsed = true;
         if (result.Error == FsError.Offline)
-            _events.RecallTimedOut(file.Path);
+            events.RecallTimedOut(file.Path);
         return result;
     }
 
@@ -49,19 +59,19 @@ internal sealed class Recalls(WinFspOptions options, OpenFiles open, RecallWaite
         bool mayBePaging = readsPages && (file.HasQueriedSize || file.HasNoHandle);
         if (mayBePaging)
         {
-            users = users.Union(file.Mappers).Union(_open.ListOf(file.Ino)
+            users = users.Union(file.Mappers).Union(open.ListOf(file.Ino)
                 .Where(other => other.Key == file.Key && other is { MayMap: true, NeverRecalls: false })
                 .Select(static other => other.ProcessId));
         }
 
         int[] allowed = [.. users.Where(user => !IsAmong(_options.NeverRecallingPrograms, user))];
-        int[] running = mayBePaging ? Array.FindAll(allowed, user => _recalls.IsRunning(user)) : allowed;
+        int[] running = mayBePaging ? Array.FindAll(allowed, user => recalls.IsRunning(user)) : allowed;
 
         // If all have exited, a process that has inherited the section is asking.
-        bool isInherited = allowed.Length > 0 && !users.Any(_recalls.IsRunning) && !file.NeverRecalls;
+        bool isInherited = allowed.Length > 0 && !users.Any(recalls.IsRunning) && !file.NeverRecalls;
         if (!_options.RecallsFiles || (running.Length == 0 && !isInherited))
         {
-            _events.RecallRefused(file.Path);
+            events.RecallRefused(file.Path);
             return null;
         }
 
@@ -70,13 +80,17 @@ internal sealed class Recalls(WinFspOptions options, OpenFiles open, RecallWaite
         return new RecallRequester(running, limit, IsExtensible: !_options.IsRecallLimitExplicit);
     }
 
-    /// <inheritdoc cref="RecallWaiters.Extend"/>
-    public void ExtendWaits(TimeSpan limit) => _recalls.Extend(limit);
+    /// <summary>Extends the default timeout of current and future waits, for the next 3 minutes.</summary>
+    public void ExtendWaits(TimeSpan limit) => recalls.ExtendedLimit = limit;
 
     /// <summary>Lists the application requests that are waiting for recalls of the given inodes.</summary>
-    public IEnumerable<ProgramRequest> ListRequests(IReadOnlySet<ulong> inos) => _recalls.List()
-        .Where(request => inos.Contains(request.Ino))
-        .Select(request => request with { Program = ProgramOf(request.ProcessId) });
+    public IEnumerable<ProgramRequest> ListRequests(IReadOnlySet<ulong> inos) =>
+        from request in recalls.All
+        where inos.Contains(request.Ino) && request.Range.Length != 0
+        group request.Description by request.Description.ProcessId into ofProcess
+        let program = ProgramOf(ofProcess.Key)
+        from request in ofProcess
+        select request with { Program = program };
 
     /// <summary>Returns the name of a process; "" if it has exited.</summary>
     public Func<int, string> ProgramOf { get; set; } = static _ => "";
@@ -90,17 +104,6 @@ internal sealed class Recalls(WinFspOptions options, OpenFiles open, RecallWaite
         NeverRecallingPrograms = neverRecalling,
     };
 
-    private bool IsAmong(ImmutableArray<string> programs, int processId)
-    {
-        if (processId == 0 || programs.IsEmpty)
-            return false;
-        string program = ProgramOf(processId);
-        foreach (string one in programs)
-        {
-            if (program.Equals(one, StringComparison.OrdinalIgnoreCase))
-                return true;
-        }
-
-        return false;
-    }
+    private bool IsAmong(ImmutableArray<string> programs, int processId) =>
+        processId != 0 && !programs.IsEmpty && ProcessNames.IsAmong(ProgramOf(processId), programs);
 }

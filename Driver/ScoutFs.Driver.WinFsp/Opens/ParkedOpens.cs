@@ -1,0 +1,112 @@
+using System;
+using System.Collections.Generic;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Driver.WinFsp.Names;
+using ScoutFs.Driver.WinFsp.Waiting;
+using ScoutFs.Volume.Data;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Locking;
+using ScoutFs.Volume.Mounting;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Driver.WinFsp.Opens;
+
+/// <summary>Decides which opens wait on the wait volume, for how long, and where they return to.</summary>
+/// <remarks>A parked open holds no lock of the drive, so its file can be queried, renamed and deleted.</remarks>
+internal sealed class ParkedOpens(
+    FileSystem fs,
+    PathWalk paths,
+    OpenFiles open,
+    NameBinder binder,
+    OpenGate gate,
+    Recalls policy,
+    RecallWaiters waiters,
+    PendingRequests unanswered,
+    TimeProvider time)
+{
+    // The timeout starts again after this much of a file has arrived.
+    private const ulong StepBytes = 1 << 30;
+
+    // A store that delivers within this time serves the other ranges when they are read.
+    private static readonly TimeSpan FastRecall = TimeSpan.FromSeconds(5);
+
+    /// <summary>Returns the offset of the data that an open must wait for; null if there is none.</summary>
+    /// <remarks>A reader of a file whose start is online may need nothing else.</remarks>
+    public async ValueTask<ulong?> FindNeededAsync(OpenFile file, OpenRequest request, CancellationToken end)
+    {
+        if (!request.MayPark || request.Trips > 0 || !Recalls(file, request))
+            return null;
+        var extents = new List<DataExtent>();
+        if (NeedsAll(file))
+            extents.Add((await fs.FindOfflineAsync(file.Ino, 0, ulong.MaxValue, end)).Extent);
+        else
+            _ = await fs.ListExtentsAsync(file.Ino, 0, ulong.MaxValue, extents, 1, end);
+        return extents is [{ IsOffline: true } first] ? first.Start * FormatConstants.SmallBlockBytes : null;
+    }
+
+    /// <summary>Waits for the data of an open, and until no waiting request holds the lock of its path.</summary>
+    /// <returns>The path at which Windows must send it again; FileIsOffline; the error of the recall.</returns>
+    public async Task<NtResult<string>> WaitAsync(OpenRequest request)
+    {
+        var found = await paths.FollowAsync(request.Path, new byte[NameLookup.BufferBytes], false, waiters.Ending);
+        var findPath = binder.Track(request, found);
+        var file = new OpenFile
+        {
+            Ino = open.FindHolder(open.KeyOf(request.Path))?.Ino ?? found.Ino,
+            Path = request.Path,
+            Granted = request.Granted,
+            ProcessId = request.ProcessId,
+            NeverRecalls = request.Options.HasFlag(OpenOptions.NeverRecalls),
+        };
+        var error = await WaitAsync(file, request, file.Ino == found.Ino ? found.Item : default);
+        var path = error is FsError.None or FsError.NotFound or FsError.Stale
+            ? await findPath(waiters.Ending)
+            : StatusMap.Of(error);
+        if (path.Status == NtStatus.Success)
+            gate.Resent.Add(path.Value, request.ProcessId, request.Trips + 1UL);
+        return path;
+    }
+
+    // A write needs all data, and a rename through any handle would block the drive behind a waiting read.
+    private bool NeedsAll(OpenFile file) => file.MayWriteData
+        || open.HasOther(file, static (other, _) => other.Shares.HasFlag(ShareBits.Deletes));
+
+    private bool Recalls(OpenFile file, OpenRequest request) => file.HasDataAccess
+        && request is { Overwrites: false, WantsMaximum: false } && PathParts.StreamOf(request.Path).IsEmpty
+        && policy.WaitsLong(file);
+
+    private async Task<FsError> WaitAsync(OpenFile file, OpenRequest request, InodeItem before)
+    {
+        long start = time.GetTimestamp();
+        var requester = policy.FindRequester(file) ?? new([file.ProcessId], FastRecall);
+        ulong? needed = before.OfflineBlocks == 0UL ? null : await FindNeededAsync(file, request, waiters.Ending);
+        var error = await RecallAsync(needed ?? 0, needed is null ? 0UL : 1);
+        if (error != FsError.None || !Recalls(file, request))
+            return error;
+
+        // A file that does not fit is recalled as it is read.
+        (error, var item) = await fs.GetAttributesAsync(file.Ino, waiters.Ending);
+        bool needsRest = item.OfflineBlocks != 0UL && item.OfflineBlocks < before.OfflineBlocks
+            && (NeedsAll(file) || time.GetElapsedTime(start) > FastRecall)
+            && await fs.CheckFreeSpaceAsync(item.OfflineBlocks, waiters.Ending) == FsError.None;
+        for (ulong at = 0; needsRest && error == FsError.None; at += StepBytes)
+        {
+            if (await fs.FindOfflineAsync(file.Ino, at, item.Size, waiters.Ending) is not (_, { Count: > 0 } next))
+                break;
+            at = Math.Max(at, next.Start * FormatConstants.SmallBlockBytes);
+            error = await RecallAsync(at, Math.Min(StepBytes, item.Size - at));
+        }
+
+        return error;
+
+        async Task<FsError> RecallAsync(ulong offset, ulong length) => (await policy.RecallAsync(
+            file, requester with { IsParked = true }, new(offset, length), async end =>
+            {
+                var result = length == 0 ? FsError.None : await fs.RecallAsync(file.Ino, offset, offset + length, end);
+                while (result == FsError.None && waiters.Locks(file.Ino) && !end.IsCancellationRequested)
+                    await unanswered.WaitForProgressAsync(file.Ino, TimeSpan.FromSeconds(1), end);
+                return (end.IsCancellationRequested ? FsError.Cancelled : result, 0);
+            })).Error;
+    }
+}
