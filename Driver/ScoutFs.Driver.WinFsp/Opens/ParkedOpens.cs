@@ -104,7 +104,7 @@ internal sealed class ParkedOpens(
             file, requester with { IsParked = true }, new(offset, length), async end =>
             {
                 var result = length == 0 ? FsError.None : await fs.RecallAsync(file.Ino, offset, offset + length, end);
-                while (result == FsError.None && waiters.Locks(file.Ino) && !end.IsCancellationRequested)
+                while (result == FsError.None && waiters.AgeOf(file.Ino) is not null && !end.IsCancellationRequested)
                     await unanswered.WaitForProgressAsync(file.Ino, TimeSpan.FromSeconds(1), end);
                 return (end.IsCancellationRequested ? FsError.Cancelled : result, 0);
             })).Error;

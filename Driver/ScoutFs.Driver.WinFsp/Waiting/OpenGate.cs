@@ -45,7 +45,7 @@ internal sealed class OpenGate(
     public Func<ulong, bool> TryPoll { get; set; } = static _ => false;
 
     /// <summary>Whether no request of the file waits long, or is about to.</summary>
-    public bool IsOpen(ulong ino) => !recalls.Locks(ino) && (!unanswered.IsStalled(ino, TimeSpan.MinValue)
+    public bool IsOpen(ulong ino) => recalls.AgeOf(ino) is null && (!unanswered.IsStalled(ino, TimeSpan.MinValue)
         || !(unanswered.IsStalled(ino, DiskTimeout)
             || (fs.TryGetAttributes(ino, out var item) && item.OfflineBlocks != 0UL)));
 
@@ -155,9 +155,13 @@ internal sealed class OpenGate(
         for (; !TryAdmit(file, waited < MaxOpenDelay ? pause : TimeSpan.Zero); waited = time.GetElapsedTime(start))
         {
             // DispatcherWaits makes the open give way to renames, as long as Windows sends it again.
-            bool isLate = waited >= (request.MayRetry && monitor.CanYield(request.Path) ? UserTimeout : KernelTimeout);
-            if (recalls.Locks(file.Ino) && (request.MayPark || isLate))
+            bool yields = request.MayRetry && monitor.CanYield(request.Path);
+            if (recalls.AgeOf(file.Ino) is { } age
+                && (request.MayPark || waited >= UserTimeout || (!yields && (age > waited ? age : waited) >= KernelTimeout)))
+            {
                 return request.MayPark ? NtStatus.Park : NtStatus.FileIsOffline;
+            }
+
             if (cancellationToken.IsCancellationRequested)
                 return NtStatus.Cancelled;
             await unanswered.WaitForProgressAsync(file.Ino, RenameLockMonitor.Tick, cancellationToken);

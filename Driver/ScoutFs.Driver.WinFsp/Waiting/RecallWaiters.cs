@@ -70,9 +70,11 @@ internal sealed class RecallWaiters : IDisposable
     /// <summary>The waiting requests.</summary>
     public IEnumerable<Request> All => _requests.SelectMany(static pair => pair.Value);
 
-    /// <summary>Whether a waiting request holds the driver's lock of a file.</summary>
-    public bool Locks(ulong ino) =>
-        _requests.TryGetValue(ino, out var all) && Array.Exists(all, static one => !one.Requester.IsParked);
+    /// <summary>How long a waiting request has held the driver's lock of a file; null: none does.</summary>
+    public TimeSpan? AgeOf(ulong ino) =>
+        Array.Find(_requests.GetValueOrDefault(ino, []), static one => !one.Requester.IsParked) is { } oldest
+            ? _time.GetElapsedTime(oldest.Since)
+            : null;
 
     /// <summary>Runs a step that may wait for a recall, and that returns Cancelled when its token says so.</summary>
     /// <returns>Its result; Offline on timeout; Cancelled if the process has exited; Isolated during unmount.</returns>
@@ -85,7 +87,7 @@ internal sealed class RecallWaiters : IDisposable
     {
         var (ino, start, hasTimedOut) = (file.Ino, _time.GetTimestamp(), false);
         using var source = CancellationTokenSource.CreateLinkedTokenSource(Ending, cancellationToken);
-        var request = new Request(ino, file, requester, range, source);
+        var request = new Request(start, file, requester, range, source);
         using var timer = _time.CreateTimer(_ => CheckTimeout(), null, requester.Limit, requester.Limit);
         lock (_mutex)
             _requests[ino] = [.. _requests.GetValueOrDefault(ino, []), request];
@@ -162,8 +164,11 @@ internal sealed class RecallWaiters : IDisposable
 
     /// <summary>A waiting request.</summary>
     internal sealed record Request(
-        ulong Ino, OpenFile File, RecallRequester Requester, NeededRange Range, CancellationTokenSource Source)
+        long Since, OpenFile File, RecallRequester Requester, NeededRange Range, CancellationTokenSource Source)
     {
+        /// <summary>The inode.</summary>
+        public ulong Ino { get; } = File.Ino;
+
         /// <summary>What archive agents see, without the process name.</summary>
         public ProgramRequest Description => new(
             Ino, Range.Offset, Range.Length ?? 1, Range.Length is null ? DataWaitOp.Write : DataWaitOp.Read,
