@@ -211,7 +211,7 @@ internal sealed class WinFspContentTests : WinFspFixture
         var opening = Windows.Opener.OpenAsync(new(@"\f", 0, ReadWrite, 0, MayRetry: true), None).AsTask();
         while (await Task.WhenAny(opening, Task.Delay(1)) != opening)
             time.Advance(TimeSpan.FromMilliseconds(100));
-        Assert.That((await opening).Status, Is.EqualTo(NtStatus.Retry));
+        Assert.That((await opening).Status, Is.EqualTo(NtStatus.FileIsOffline));
         Assert.That(await ListAsync(@"\"), Is.EqualTo(new[] { "f" }));
         _ = await Fs.StageAsync(file.Ino, 0, contents, version, None);
         Assert.That((await reading).Status, Is.EqualTo(NtStatus.Success));
@@ -271,19 +271,27 @@ internal sealed class WinFspContentTests : WinFspFixture
     }
 
     [Test]
-    public async Task Program_WithManyWaitingRequests_GetsNoMore()
+    public async Task Reads_OfTwoRangesThatTimeOut_LeaveBothRequested()
     {
-        const int most = 256;
+        var time = new FakeTimeProvider();
+        Initialize(new WinFspOptions { MountPoint = "X:" }, time);
         var (file, _, _) = await ReleaseAsync();
-        var waiting = new Task<NtResult<int>>[most];
-        for (int i = 0; i < most; i++)
-            waiting[i] = Windows.Contents.ReadAsync(file, 0, new byte[10], None).AsTask();
-        Assert.That(
-            (await Windows.Contents.ReadAsync(file, 0, new byte[10], None)).Status, Is.EqualTo(NtStatus.FileIsOffline));
-        Windows.EndRecalls();
-        foreach (var one in waiting)
-            Assert.That((await one).Status, Is.EqualTo(NtStatus.VolumeDismounted));
+        var reads = Task.WhenAll(Enumerable.Range(0, 300).Select(
+            i => Windows.Contents.ReadAsync(file, (ulong)(i % 2 * 4096), new byte[1], None).AsTask()));
+        _ = await WaitersAsync(2);
+        time.Advance(TimeSpan.FromSeconds(20));
+        Assert.That((await reads).Select(static read => read.Status), Is.All.EqualTo(NtStatus.FileIsOffline));
+        Assert.That((await WaitersAsync(2)).Select(static wait => wait.Block), Is.EqualTo(new[] { 0, 1 }));
         await CloseAsync(file);
+    }
+
+    [TestCase("DllHost", "/Processid:{ab8902b4-09ca-4bb6-b78d-a8f59079a8d5}", true)]
+    [TestCase("dllhost", "/Processid:{76D0CB12-7604-4048-B83C-1005C7DDC503}", false)]
+    public void Dllhost_ByDefault_IsAScannerOnlyForThumbnails(string image, string arguments, bool isScanner)
+    {
+        string name = ProcessNames.Of(image, () => arguments);
+        Assert.That(ProcessNames.IsAmong(name, WinFspOptions.Scanners), Is.EqualTo(isScanner));
+        Assert.That(ProcessNames.IsAmong(name, ["dllhost"]));
     }
 
     [Test]

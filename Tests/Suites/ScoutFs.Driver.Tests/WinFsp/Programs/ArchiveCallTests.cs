@@ -32,6 +32,18 @@ internal sealed class ArchiveCallTests : DriveFixture
     private static readonly Caller User = new() { Groups = [Sid.Everyone, Sid.AuthenticatedUsers] };
 
     [Test]
+    public async Task Release_ThroughAHandleWithAModifiedPage_IsRefused()
+    {
+        Write(@"X:\f", "old");
+        ulong version = await VersionAsync(await InoAsync("f"));
+        await Task.Yield();
+        var file = Open(@"X:\f", ReadWrite);
+        Assert.That(Kernel.Map(file, out var view).Status | view!.Write(0, Name("new")), Is.Zero);
+        Assert.That(Call(file, ControlFunction.Release, [0, 4096, version]), Is.EqualTo(NtStatus.FileInvalid));
+        Assert.That(Read(@"X:\f"), Is.EqualTo("new"));
+    }
+
+    [Test]
     public async Task Waits_ForTheArchive_AreEndedByAdministrators()
     {
         ulong ino = await MakeFileAsync("old", Random(8192));

@@ -8,7 +8,9 @@ using ScoutFs.Testing.Windows.Drives;
 namespace ScoutFs.Driver.Tests.WinFsp.Programs;
 
 /// <summary>An archive agent with slow media extends the default timeout of recalls.</summary>
-internal sealed class ExtendedWaitTests : PacedDriveFixture
+[TestFixture(false)]
+[TestFixture(true)]
+internal sealed class ExtendedWaitTests(bool usesWaitVolume) : PacedDriveFixture
 {
     private const uint FileIsOffline = 4350;
 
@@ -17,6 +19,7 @@ internal sealed class ExtendedWaitTests : PacedDriveFixture
     protected override WinFspOptions Options => base.Options with
     {
         AlwaysRecallPrograms = [],
+        UsesWaitVolume = usesWaitVolume,
         IsRecallLimitExplicit = TestContext.CurrentContext.Test.MethodName == nameof(Read_WithAnExplicitLimit_TimesOut),
     };
 
@@ -36,15 +39,15 @@ internal sealed class ExtendedWaitTests : PacedDriveFixture
         var changed = await MakeOfflineAsync("changed");
         Mount.ExtendWaits(Hour);
         Task<uint>[] reads = [.. files.Select((file, i) => ReadAsync($"{i}", file))];
-        var handle = Open(@"X:\changed", ReadWrite);
-        var writing = StartAsync(() => Calls.WriteFile(handle, "new"u8, out _, 0));
+        var writing = StartAsync(
+            () => TryOpen(@"X:\changed", out var handle, ReadWrite) | Calls.WriteFile(handle!, "new"u8, out _, 0));
         ExpectWaiting(changed);
 
         for (int minute = 0; minute < 4; minute++)
         {
             Mount.ExtendWaits(Hour);
             UseDriveFor(seconds: 60);
-            Expect(Clock.Promptly(() => TryOpen(@"X:\0", out _)));
+            Assert.That(Clock.Promptly(() => Stat(@"X:\0").Size), Is.EqualTo(3 * Page));
         }
 
         foreach (var file in files.Append(changed))
@@ -82,9 +85,9 @@ internal sealed class ExtendedWaitTests : PacedDriveFixture
     [Test]
     public async Task SizeChange_WhichBlocksADispatcherThread_IsNotExtended()
     {
-        Mount.ExtendWaits(Hour);
         var file = await MakeOfflineAsync("f");
         var handle = Open(@"X:\f", ReadWrite);
+        Mount.ExtendWaits(Hour);
         var resizing = StartAsync(() => Calls.SetEndOfFile(handle, 1));
         ExpectWaiting(file);
         UseDriveFor(seconds: 5);
@@ -103,11 +106,11 @@ internal sealed class ExtendedWaitTests : PacedDriveFixture
 
     private Task<uint> ReadAsync(string name, OfflineFile file)
     {
-        var handle = Open($@"X:\{name}");
         var reading = StartAsync(() =>
         {
             byte[] read = new byte[file.Data.Length];
-            uint error = Calls.ReadFile(handle, read, out _, 0);
+            uint error = TryOpen($@"X:\{name}", out var handle);
+            error = handle is null ? error : Calls.ReadFile(handle, read, out _, 0);
             return error != Success || read.SequenceEqual(file.Data) ? error : uint.MaxValue;
         });
         ExpectWaiting(file);

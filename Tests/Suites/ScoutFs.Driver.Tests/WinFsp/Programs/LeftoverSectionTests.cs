@@ -2,6 +2,7 @@ using System;
 using System.IO;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Driver.WinFsp;
 using ScoutFs.Testing.Windows.Drives;
 using ScoutFs.Volume.Primitives;
 using ScoutFs.WinFsp.Host.Calls;
@@ -14,6 +15,9 @@ namespace ScoutFs.Driver.Tests.WinFsp.Programs;
 /// <summary>Windows keeps a file open for its pages, after the program that mapped it has exited.</summary>
 internal sealed class LeftoverSectionTests : PacedDriveFixture
 {
+    // Otherwise no program could map an offline file for writing.
+    protected override WinFspOptions Options => base.Options with { UsesWaitVolume = false };
+
     [Test]
     public async Task Unmount_WithALeftoverSection_IsAllowedAndKeepsItsStores([Values] bool isPathReused)
     {
@@ -54,6 +58,18 @@ internal sealed class LeftoverSectionTests : PacedDriveFixture
         await Task.Yield();
         Assert.That(Read(@"X:\f"), Is.EqualTo("new"));
         Assert.That(await Agent.ReleaseAsync(ino, 0, Page, version, None), Is.EqualTo(FsError.None));
+    }
+
+    [Test]
+    public async Task Release_WhileAViewOutlivesItsProgram_IsRefused()
+    {
+        Write(@"X:\f", "old");
+        ulong ino = await InoAsync("f");
+        using var view = Map(new NtCalls(Mount.Host) { Caller = SimulatedDrive.Exited }, ReadWrite, closes: true);
+        Assert.That(view.Read(0, 1, out _), Is.Zero);
+        var releasing = Agent.ReleaseAsync(ino, 0, Page, await VersionAsync(ino), None).AsTask();
+        Clock.Until(() => releasing.IsCompleted);
+        Assert.That(await releasing, Is.EqualTo(FsError.Stale));
     }
 
     [Test]

@@ -67,13 +67,14 @@ internal sealed class WaitingFileTests(bool usesNotifySessions) : PacedDriveFixt
         var offline = await MakeOfflineAsync("f");
         var reading = ReadAsync(Open(@"X:\f"), offline);
         Clock.Advance(TimeSpan.FromMinutes(1));
-        string alias = PathOf(Clock.Promptly(() => Open(@"X:\f")));
+        string alias = PathOf(Open(@"X:\f", Rights.ReadAttributes, flags: OpenFlags.OpenReparsePoint));
         Assert.That(alias, Does.Match(@"^\\\.scoutfs-alias-\w+\\f$"));
         Assert.That(PathOf(Open($"X:{alias}.lock", ReadWrite, FileMode.CreateNew)), Is.EqualTo(@"\f.lock"));
         Expect(Clock.Promptly(() => Calls.MoveFileEx(@"X:\other", $"X:{alias}.bak")));
         Assert.That(List($"X:{alias}*"), Is.EquivalentTo(new[] { "f", "f.lock", "f.bak" }));
         await StageAsync(offline);
         Expect(await reading);
+        Assert.That(PathOf(Open($"X:{alias}")), Is.EqualTo(@"\f"));
 
         string PathOf(NtFile file)
         {
@@ -84,7 +85,7 @@ internal sealed class WaitingFileTests(bool usesNotifySessions) : PacedDriveFixt
     }
 
     [Test]
-    public async Task Stream_OfAWaitingFile_OpensAtOnce([Values] bool isOpenAlready)
+    public async Task Stream_OfAWaitingFile_OpensAtOnceUnlessItSharesItsLock([Values] bool isOpenAlready)
     {
         var offline = await MakeOfflineAsync("f");
         Write(@"X:\f:s", "zone");
@@ -92,10 +93,13 @@ internal sealed class WaitingFileTests(bool usesNotifySessions) : PacedDriveFixt
             _ = Open(@"X:\f:s");
         var reading = ReadAsync(Open(@"X:\f"), offline);
         Assert.That(Clock.Promptly(() => TryOpen(@"X:\f:missing", out _)), Is.EqualTo(FileNotFound));
-        Assert.That(Clock.Promptly(() => Read(@"X:\f:s")), Is.EqualTo("zone"));
+        var stream = StartAsync(() => TryOpen(@"X:\f:s", out var file) == Success ? Read(file!) : "", requests: 4);
+        Clock.Until(() => isOpenAlready || stream.IsCompleted);
         Assert.That(Clock.Promptly(() => Stat(@"X:\f").Size), Is.EqualTo(3 * Page));
         ExpectDriveWorks();
         await StageAsync(offline);
+        Clock.Until(() => stream.IsCompleted);
+        Assert.That(await stream, Is.EqualTo("zone"));
         Expect(await reading);
     }
 
@@ -115,17 +119,6 @@ internal sealed class WaitingFileTests(bool usesNotifySessions) : PacedDriveFixt
         await StageAsync(offline, 1, 2);
         Clock.Until(() => opening.IsCompleted);
         Expect(await second, await opening);
-    }
-
-    [Test]
-    public async Task Readers_ThatOpenAnOfflineFileTogether_ShareNoDriverLock()
-    {
-        var offline = await MakeOfflineAsync("f");
-        var (first, second) = (Open(@"X:\f"), Open(@"X:\f"));
-        var reading = ReadAsync(first, offline);
-        Expect(Clock.Promptly(() => Calls.CloseHandle(second)));
-        await StageAsync(offline);
-        Expect(await reading);
     }
 
     [Test]
@@ -173,33 +166,32 @@ internal sealed class WaitingFileTests(bool usesNotifySessions) : PacedDriveFixt
         var offline = await MakeOfflineAsync("f");
         var first = ReadAsync(Open(@"X:\f"), offline);
         Clock.Advance(TimeSpan.FromMinutes(1));
-        var second = ReadAsync(Clock.Promptly(() => Open(@"X:\f")), offline, page: 1);
+        var second = StartAsync(() => TryOpen(@"X:\f", out var file) | Calls.ReadFile(file!, new byte[1], out _, Page));
+        ExpectWaiting(offline, 2);
         ExpectDriveWorks();
         await StageAsync(offline);
+        Clock.Until(() => second.IsCompleted);
         Expect(await first, await second);
     }
 
     [Test]
-    public async Task Writer_OfAWaitingFileBesideEndlessRenames_FailsWithTheCause()
-    {
-        var offline = await MakeOfflineAsync("f");
-        var reading = ReadAsync(Open(@"X:\f"), offline);
-        var opening = StartAsync(() => TryOpen(@"X:\f", out _, ReadWrite), requests: 2);
-        while (!opening.IsCompleted)
-            ExpectDriveWorks();
-        await StageAsync(offline);
-        Assert.That((await reading, await opening), Is.EqualTo((Success, FileIsOffline)));
-    }
-
-    [Test]
-    public async Task Rename_OfTheWaitingFileItself_EndsOnlyThatWait()
+    public async Task Rename_OfTheWaitingFileItself_EndsNoWaitAndIsReported()
     {
         var (offline, innocent) = (await MakeOfflineAsync("f"), await MakeOfflineAsync("g"));
         var renamed = Open(@"X:\f", Rights.Delete);
         var (reading, other) = (ReadAsync(Open(@"X:\f"), offline), ReadAsync(Open(@"X:\g"), innocent));
-        Assert.That(Clock.Promptly(() => Kernel.Rename(renamed, "moved").Status), Is.Zero);
+        var renaming = StartAsync(() => Kernel.Rename(renamed, "moved").Status, requests: 0);
+        for (int tick = 0; tick < 5000 && Mount.Notice is null; tick++)
+        {
+            await Task.Delay(1);
+            Clock.Advance(TimeSpan.FromMilliseconds(100));
+        }
+
+        Assert.That(Mount.Notice, Does.Contain("delaying all opens").And.Contain("scoutfs recalls"));
+        await StageAsync(offline);
         await StageAsync(innocent);
-        Assert.That((await reading, await other), Is.EqualTo((FileIsOffline, Success)));
+        Assert.That((await reading, await other, await renaming), Is.EqualTo((Success, Success, 0)));
+        Clock.Until(() => Mount.Notice is null);
     }
 
     [Test]
@@ -221,9 +213,11 @@ internal sealed class WaitingFileTests(bool usesNotifySessions) : PacedDriveFixt
         _ = await Fs.RenameAsync(Root, Name("f"), Root, Name("f.1"), false, None);
         _ = await MakeFileAsync("f", Name("new"));
         await Task.Yield();
-        Assert.That(Clock.Promptly(() => Read(@"X:\f")), Is.EqualTo("new"));
+        var opening = StartAsync(() => TryOpen(@"X:\f", out var file) == Success ? Read(file!) : "", requests: 2);
         ExpectDriveWorks();
         await StageAsync(offline);
+        Clock.Until(() => opening.IsCompleted);
+        Assert.That(await opening, Is.EqualTo("new"));
         Expect(await reading);
     }
 
@@ -289,25 +283,16 @@ internal sealed class WaitingFileTests(bool usesNotifySessions) : PacedDriveFixt
         Assert.That(Clock.Promptly(() => Stat(@"X:\f").Size), Is.EqualTo(isCreated ? 0 : 4));
     }
 
-    [Test]
-    public async Task Drive_With200FilesWaitingFiveMinutes_WorksAndDeliversAllData()
+    // The program gets its long timeout only after the open, so that its reads wait.
+    protected override NtFile Open(
+        string name, uint access = Rights.AllRead, FileMode mode = FileMode.Open, FileShare share = ShareAll,
+        OpenFlags flags = OpenFlags.None)
     {
-        _ = Kernel.Watch(Open(@"X:\", flags: OpenFlags.BackupSemantics), (NotifyFilter)0xfff, includesBelow: true);
-        var files = new List<OfflineFile>();
-        for (int i = 0; i < 200; i++)
-            files.Add(await MakeOfflineAsync($"{i}"));
-        Task<uint>[] reads = [.. files.Select((file, i) => ReadAsync(Open($@"X:\{i}"), file))];
-        foreach (var (i, file) in files.Index())
-        {
-            Clock.Advance(TimeSpan.FromSeconds(1.5));
-            await StageAsync(file, 1, 2);
-            Assert.That(Clock.Promptly(() => TryOpen($@"X:\{i}:Zone.Identifier", out _)), Is.EqualTo(FileNotFound));
-            ExpectDriveWorks();
-        }
-
-        foreach (var file in files)
-            await StageAsync(file, 0, 1);
-        Expect(await Task.WhenAll(reads));
+        var programOf = Mount.ProgramOf;
+        Mount.ProgramOf = static _ => "other";
+        var file = base.Open(name, access, mode, share, flags);
+        Mount.ProgramOf = programOf;
+        return file;
     }
 
     // Starts to read a page, which makes as many requests wait as there are pages up to it.
