@@ -19,6 +19,10 @@ internal static unsafe partial class ProcessNames
     private const string ThumbnailAppId = "AB8902B4-09CA-4BB6-B78D-A8F59079A8D5";
     private const uint QueryLimitedInformation = 0x1000;
     private const int ProcessCommandLineInformation = 60;
+    private const int KeptMs = 1000;
+
+    // Reading a name is slow, and a program makes many requests in a row.
+    private static Known? _last;
 
     /// <summary>Returns the name of a process, without ".exe"; "" if it has exited.</summary>
     public static string Of(int processId)
@@ -26,7 +30,11 @@ internal static unsafe partial class ProcessNames
         try
         {
             using var process = Process.GetProcessById(processId);
-            return Of(process.ProcessName, () => ReadCommandLine(processId));
+            if (_last is { } last && last.Id == processId && Environment.TickCount64 < last.ExpiryMs)
+                return last.Name;
+            string name = Of(process.ProcessName, () => ReadCommandLine(processId));
+            _last = new Known(processId, name, Environment.TickCount64 + KeptMs);
+            return name;
         }
         catch (Exception exception) when (exception is ArgumentException or InvalidOperationException)
         {
@@ -67,4 +75,6 @@ internal static unsafe partial class ProcessNames
     [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
     private static partial int NtQueryInformationProcess(
         SafeProcessHandle process, int informationClass, byte* information, uint sizeBytes, out uint usedBytes);
+
+    private sealed record Known(int Id, string Name, long ExpiryMs);
 }

@@ -45,9 +45,6 @@ internal sealed class FileContents(
     MappedWrites mapped,
     DirtyPageClaims dirty)
 {
-    // Maximum time that a dispatcher thread waits for a recall.
-    private static readonly TimeSpan ThreadTimeout = TimeSpan.FromSeconds(5);
-
     private readonly FileSystem _fs = fs;
     private readonly WinFspOptions _options = options;
     private readonly WindowsMetadataCache _metadata = metadata;
@@ -221,7 +218,7 @@ internal sealed class FileContents(
     }
 
     /// <summary>Sets a file's size.</summary>
-    /// <returns>The new metadata; FileIsOffline if a required recall does not finish promptly. The recall continues, so
+    /// <returns>The new metadata; FileIsOffline if a required recall times out. The recall continues, so
     /// a later retry succeeds. FileInvalid if Windows has cached an outdated size for this open.</returns>
     public async ValueTask<NtResult<FileStat>> SetSizeAsync(
         OpenFile file, ulong size, CancellationToken cancellationToken)
@@ -240,8 +237,11 @@ internal sealed class FileContents(
         {
             if (_recalling.FindRequester(file) is not { } requester)
                 return NtStatus.FileIsOffline;
-            (error, item) = await ResizeFromArchiveAsync(
-                file, requester with { Limit = ThreadTimeout, IsExtensible = false }, size, cancellationToken);
+            (error, item) = await ResizeFromArchiveAsync(file, requester, size, cancellationToken);
+
+            // The timeout of the dispatcher thread may be the shorter one.
+            if (cancellationToken.IsCancellationRequested)
+                _recalls.Ask(file.Ino);
         }
         else if (error == FsError.None && size > item.Size && (_options.IsCached || file.MayMap))
         {

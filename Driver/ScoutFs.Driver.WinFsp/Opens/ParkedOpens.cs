@@ -50,6 +50,12 @@ internal sealed class ParkedOpens(
     public async Task<NtResult<string>> WaitAsync(OpenRequest request)
     {
         var found = await paths.FollowAsync(request.Path, new byte[NameLookup.BufferBytes], false, waiters.Ending);
+        if (found.Ancestors is not null
+            && await binder.CheckRootsAsync(request, found, waiters.Ending) == NtStatus.SharingViolation)
+        {
+            return NtStatus.SharingViolation;
+        }
+
         var findPath = binder.Track(request, found);
         var file = new OpenFile
         {

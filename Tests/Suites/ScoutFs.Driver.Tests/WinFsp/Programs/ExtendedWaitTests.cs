@@ -83,16 +83,17 @@ internal sealed class ExtendedWaitTests(bool usesWaitVolume) : PacedDriveFixture
     }
 
     [Test]
-    public async Task SizeChange_WhichBlocksADispatcherThread_IsNotExtended()
+    public async Task SizeChange_WhichBlocksADispatcherThread_IsExtendedToo()
     {
         var file = await MakeOfflineAsync("f");
         var handle = Open(@"X:\f", ReadWrite);
         Mount.ExtendWaits(Hour);
         var resizing = StartAsync(() => Calls.SetEndOfFile(handle, 1));
         ExpectWaiting(file);
-        UseDriveFor(seconds: 5);
+        UseDriveFor(seconds: 60);
+        await StageAsync(file);
         Clock.Until(() => resizing.IsCompleted);
-        Assert.That(await resizing, Is.EqualTo(FileIsOffline));
+        Expect(await resizing);
     }
 
     private async Task ExpectTimeoutAsync(Task<uint> call, int seconds)
