@@ -30,6 +30,7 @@ internal sealed class ParkedOpens(
 
     // A store that delivers within this time serves the other ranges when they are read.
     private static readonly TimeSpan FastRecall = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PollPeriod = TimeSpan.FromSeconds(1);
 
     /// <summary>Returns the offset of the data that an open must wait for; null if there is none.</summary>
     /// <remarks>A reader of a file whose start is online may need nothing else.</remarks>
@@ -82,6 +83,16 @@ internal sealed class ParkedOpens(
         && request is { Overwrites: false, WantsMaximum: false } && PathParts.StreamOf(request.Path).IsEmpty
         && policy.WaitsLong(file);
 
+    private async Task<FsError> RecallWhileLinkedAsync(ulong ino, ulong offset, ulong length, CancellationToken end)
+    {
+        using var deleted = CancellationTokenSource.CreateLinkedTokenSource(end);
+        await using var poll = time.CreateTimer(
+            _ => _ = fs.TryGetAttributes(ino, out var item) && item.Nlink == 0U ? deleted.CancelAsync() : null,
+            null, PollPeriod, PollPeriod);
+        var error = await fs.RecallAsync(ino, offset, offset + length, deleted.Token);
+        return error == FsError.Cancelled ? FsError.NotFound : error;
+    }
+
     private async Task<FsError> WaitAsync(OpenFile file, OpenRequest request, InodeItem before)
     {
         long start = time.GetTimestamp();
@@ -109,9 +120,9 @@ internal sealed class ParkedOpens(
         async Task<FsError> RecallAsync(ulong offset, ulong length) => (await policy.RecallAsync(
             file, requester with { IsParked = true }, new(offset, length), async end =>
             {
-                var result = length == 0 ? FsError.None : await fs.RecallAsync(file.Ino, offset, offset + length, end);
+                var result = length == 0 ? FsError.None : await RecallWhileLinkedAsync(file.Ino, offset, length, end);
                 while (result == FsError.None && waiters.AgeOf(file.Ino) is not null && !end.IsCancellationRequested)
-                    await unanswered.WaitForProgressAsync(file.Ino, TimeSpan.FromSeconds(1), end);
+                    await unanswered.WaitForProgressAsync(file.Ino, PollPeriod, end);
                 return (end.IsCancellationRequested ? FsError.Cancelled : result, 0);
             })).Error;
     }

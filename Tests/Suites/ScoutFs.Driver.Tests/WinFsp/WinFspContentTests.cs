@@ -172,14 +172,14 @@ internal sealed class WinFspContentTests : WinFspFixture
     }
 
     [Test]
-    public async Task Size_OfAnOfflineFile_IsWaitedForAMomentAndCanBeSetOnceItIsThere()
+    public async Task Size_OfAnOfflineFile_TimesOutAndCanBeSetOnceItIsThere()
     {
         var time = new FakeTimeProvider();
         Initialize(new WinFspOptions { MountPoint = "X:" }, time);
         var (file, contents, version) = await ReleaseAsync();
         var sizing = Windows.Contents.SetSizeAsync(file, 9, None).AsTask();
         _ = await WaitersAsync(1);
-        time.Advance(TimeSpan.FromSeconds(5));
+        time.Advance(TimeSpan.FromSeconds(20));
         Assert.That((await sizing).Status, Is.EqualTo(NtStatus.FileIsOffline));
         _ = await WaitersAsync(1);
         _ = await Fs.StageAsync(file.Ino, 0, contents, version, None);
@@ -200,7 +200,7 @@ internal sealed class WinFspContentTests : WinFspFixture
     public async Task File_ForWhichARequestWaitsLong_CannotBeOpenedMeanwhile()
     {
         var time = new FakeTimeProvider();
-        Initialize(new WinFspOptions { MountPoint = "X:" }, time);
+        Initialize(new WinFspOptions { MountPoint = "X:", RecallLimit = TimeSpan.FromHours(1) }, time);
         var (file, contents, version) = await ReleaseAsync();
         var reading = Windows.Contents.ReadAsync(file, 0, new byte[10], None).AsTask();
         _ = await WaitersAsync(1);

@@ -126,7 +126,7 @@ internal sealed class WaitingFileTests(bool usesNotifySessions) : PacedDriveFixt
     {
         var offline = await MakeOfflineAsync("f");
         var first = Open(@"X:\f", ReadWrite);
-        var second = StartAsync(() => TryOpen(@"X:\f", out _, ReadWrite), requests: 2);
+        var second = StartAsync(() => TryOpen(@"X:\f", out _, Rights.MaximumAllowed), requests: 2);
         await Task.Delay(50);
         Assert.That(second.IsCompleted, Is.False, "The first program's read could overtake this open in the driver.");
         var reading = ReadAsync(first, offline);
