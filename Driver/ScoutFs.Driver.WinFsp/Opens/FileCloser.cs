@@ -136,8 +136,8 @@ internal sealed class FileCloser(
     // The application expects the file to be gone when it has closed its last handle.
     private bool IsKeptOnlyByEviction(OpenFile file) =>
         file is { IsEviction: false, Stream: null } and ({ IsDeletePending: true } or { DeletesOnClose: true })
-        && _open.ListOf(file.Ino).FindAll(other => other.Key == file.Key && !other.HasNoHandle) is [_, ..] handles
-        && handles.TrueForAll(static other => other.IsEviction);
+        && _open.HasOther(file, static (other, own) => other.Key == own.Key && !other.HasNoHandle && other.IsEviction)
+        && !_open.HasOther(file, static (one, own) => one.Key == own.Key && !one.HasNoHandle && !one.IsEviction);
 
     private static bool HasChangedStream(OpenFile file) =>
         file is { Stream: not null, HasWrittenSince: true, Deleted: null };

@@ -62,10 +62,13 @@ internal sealed class NameBinder(
     /// oplocks and pages. That path is an alias only for readers of a name that an older file has not given up.
     /// </summary>
     /// <returns>Success; Retry with the path that a registered open must use instead; SharingViolation.</returns>
-    public NtResult<string?> CheckSharedPath(OpenFile file, in OpenRequest request)
+    public NtResult<string?> CheckSharedPath(OpenFile file, in OpenRequest request) =>
+        open.HasAliases && !file.IsDirectory && ShareClaims.BitsOf(file.Granted) != ShareBits.None
+            ? FindSharedPath(file, request)
+            : NtStatus.Success;
+
+    private NtResult<string?> FindSharedPath(OpenFile file, in OpenRequest request)
     {
-        if (!open.HasAliases || file.IsDirectory || ShareClaims.BitsOf(file.Granted) == ShareBits.None)
-            return NtStatus.Success;
         var name = NameOf(file);
         var peer = open.ListOf(file.Ino).FindLast(other => other != file && other.Key != default
             && NameOf(other) == name && other.HasDataAccess && (!other.HasNoHandle || other.HasReadPages));

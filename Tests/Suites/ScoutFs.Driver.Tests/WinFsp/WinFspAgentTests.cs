@@ -45,7 +45,7 @@ internal sealed class WinFspAgentTests : WinFspFixture
         _ = await WaitersAsync(1);
         Assert.That(
             Windows.Recalls.ListRequests(new HashSet<ulong> { ino, ino + 1 }).Single(),
-            Is.EqualTo(new ProgramRequest(ino, 4096, 1, DataWaitOp.Read, ProcessId, "notepad")));
+            Is.EqualTo(new ProgramRequest(ino, 4096, 10, DataWaitOp.Read, ProcessId, "notepad")));
         Assert.That(Windows.Recalls.ListRequests(new HashSet<ulong> { ino + 1 }), Is.Empty);
         Windows.EndRecalls();
         _ = await reading;
