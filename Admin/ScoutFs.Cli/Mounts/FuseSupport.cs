@@ -2,7 +2,7 @@ using System;
 using System.Globalization;
 using System.IO;
 using System.Linq;
-using ScoutFs.Driver.WinFsp;
+using ScoutFs.Driver.WinFsp.Mounting;
 
 namespace ScoutFs.Cli.Mounts;
 

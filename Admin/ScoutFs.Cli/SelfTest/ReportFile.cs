@@ -11,7 +11,7 @@ using System.Threading.Tasks;
 using ScoutFs.AdminApi;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc.Admin;
-using ScoutFs.Driver.WinFsp;
+using ScoutFs.Driver.WinFsp.Mounting;
 
 namespace ScoutFs.Cli.SelfTest;
 

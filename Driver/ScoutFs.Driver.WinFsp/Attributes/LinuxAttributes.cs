@@ -1,6 +1,7 @@
 using System;
 using System.Buffers.Binary;
 using System.Collections.Generic;
+using ScoutFs.Driver.WinFsp.Primitives;
 using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Driver.WinFsp.Attributes;

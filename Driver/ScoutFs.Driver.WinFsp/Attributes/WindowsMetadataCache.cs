@@ -3,7 +3,6 @@ using System.Collections.Generic;
 using System.Runtime.InteropServices;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Driver.WinFsp.Links;
 using ScoutFs.Driver.WinFsp.Names;
 using ScoutFs.Driver.WinFsp.Security;
 using ScoutFs.Volume.Format;

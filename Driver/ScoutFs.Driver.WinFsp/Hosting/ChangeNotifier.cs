@@ -39,7 +39,7 @@ internal sealed class ChangeNotifier : IAsyncDisposable
 
     /// <summary>Starts the notification task.</summary>
     /// <param name="host">The volume.</param>
-    /// <param name="usesSessions">See <see cref="WinFspOptions.UsesNotifySessions"/>.</param>
+    /// <param name="usesSessions">See <see cref="Settings.WinFspOptions.UsesNotifySessions"/>.</param>
     /// <param name="gate">Knows the files whose requests wait.</param>
     /// <param name="time">Clock for deferred changes.</param>
     public ChangeNotifier(FileSystemHost host, bool usesSessions, OpenGate gate, TimeProvider time)

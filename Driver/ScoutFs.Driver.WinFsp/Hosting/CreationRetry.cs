@@ -1,7 +1,8 @@
 using System;
 using System.IO;
 using System.Runtime.InteropServices;
-using ScoutFs.Driver.WinFsp.Opens;
+using ScoutFs.Driver.WinFsp.Coherence;
+using ScoutFs.Driver.WinFsp.Primitives;
 using ScoutFs.Driver.WinFsp.Security;
 
 namespace ScoutFs.Driver.WinFsp.Hosting;

@@ -8,7 +8,7 @@ using ScoutFs.Platform.Windows;
 
 namespace ScoutFs.Driver.WinFsp.Hosting;
 
-/// <summary>The Windows calls behind <see cref="NameEvictions.EvictOnDrive"/>.</summary>
+/// <summary>The Windows calls behind <see cref="Coherence.NameEvictions.EvictOnDrive"/>.</summary>
 internal static partial class EvictionCalls
 {
     private const uint DeleteAccess = 0x10000;

@@ -1,6 +1,7 @@
 using System;
 using System.Runtime.InteropServices;
 using Fsp;
+using ScoutFs.Driver.WinFsp.Primitives;
 
 namespace ScoutFs.Driver.WinFsp.Hosting;
 

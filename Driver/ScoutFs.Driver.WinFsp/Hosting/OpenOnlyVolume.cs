@@ -1,6 +1,7 @@
 using System;
 using System.Runtime.InteropServices;
-using ScoutFs.Driver.WinFsp.Links;
+using ScoutFs.Driver.WinFsp.Attributes;
+using ScoutFs.Driver.WinFsp.Primitives;
 
 namespace ScoutFs.Driver.WinFsp.Hosting;
 

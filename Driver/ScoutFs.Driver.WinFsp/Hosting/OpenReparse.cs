@@ -1,7 +1,8 @@
 using System;
 using System.Runtime.InteropServices;
 using Fsp.Interop;
-using ScoutFs.Driver.WinFsp.Links;
+using ScoutFs.Driver.WinFsp.Attributes;
+using ScoutFs.Driver.WinFsp.Primitives;
 
 namespace ScoutFs.Driver.WinFsp.Hosting;
 

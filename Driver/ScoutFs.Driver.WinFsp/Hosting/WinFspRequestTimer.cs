@@ -1,4 +1,5 @@
 using Fsp;
+using ScoutFs.Driver.WinFsp.Handles;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp.Hosting;

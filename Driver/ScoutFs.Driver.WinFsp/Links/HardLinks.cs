@@ -1,8 +1,11 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Driver.WinFsp.Handles;
 using ScoutFs.Driver.WinFsp.Names;
+using ScoutFs.Driver.WinFsp.Primitives;
 using ScoutFs.Driver.WinFsp.Security;
+using ScoutFs.Driver.WinFsp.Settings;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 

@@ -3,6 +3,8 @@ using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.WinFsp.Attributes;
+using ScoutFs.Driver.WinFsp.Handles;
+using ScoutFs.Driver.WinFsp.Primitives;
 using ScoutFs.Driver.WinFsp.Security;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;

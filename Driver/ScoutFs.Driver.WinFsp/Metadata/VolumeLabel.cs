@@ -1,6 +1,9 @@
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Driver.WinFsp.Handles;
+using ScoutFs.Driver.WinFsp.Primitives;
 using ScoutFs.Driver.WinFsp.Security;
+using ScoutFs.Driver.WinFsp.Settings;
 using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;

@@ -1,7 +1,11 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Driver.WinFsp.Coherence;
+using ScoutFs.Driver.WinFsp.Handles;
 using ScoutFs.Driver.WinFsp.Names;
+using ScoutFs.Driver.WinFsp.Primitives;
+using ScoutFs.Driver.WinFsp.Settings;
 using ScoutFs.Driver.WinFsp.Waiting;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;

@@ -1,8 +1,12 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Driver.WinFsp.Coherence;
+using ScoutFs.Driver.WinFsp.Handles;
 using ScoutFs.Driver.WinFsp.Names;
+using ScoutFs.Driver.WinFsp.Primitives;
 using ScoutFs.Driver.WinFsp.Security;
+using ScoutFs.Driver.WinFsp.Settings;
 using ScoutFs.Driver.WinFsp.Waiting;
 using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Mounting;

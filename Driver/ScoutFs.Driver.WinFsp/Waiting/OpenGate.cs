@@ -2,8 +2,9 @@ using System;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Driver.WinFsp.Handles;
 using ScoutFs.Driver.WinFsp.Names;
-using ScoutFs.Driver.WinFsp.Opens;
+using ScoutFs.Driver.WinFsp.Primitives;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
 

@@ -4,6 +4,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Driver.WinFsp.Handles;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;

@@ -4,6 +4,9 @@ using System.Collections.Immutable;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Driver.WinFsp.Handles;
+using ScoutFs.Driver.WinFsp.Primitives;
+using ScoutFs.Driver.WinFsp.Settings;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp.Waiting;

@@ -8,7 +8,7 @@ using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Driver;
 using ScoutFs.Driver.Fuse;
 using ScoutFs.Driver.Fuse.Operations;
-using ScoutFs.Driver.WinFsp;
+using ScoutFs.Driver.WinFsp.Settings;
 using ScoutFs.Hosting;
 using ScoutFs.Service.Archive;
 using ScoutFs.Service.Configuration;

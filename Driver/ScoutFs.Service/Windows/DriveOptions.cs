@@ -1,7 +1,7 @@
 using System;
 using System.Collections.Immutable;
 using System.Linq;
-using ScoutFs.Driver.WinFsp;
+using ScoutFs.Driver.WinFsp.Settings;
 using ScoutFs.Hosting;
 using ScoutFs.Service.Configuration;
 

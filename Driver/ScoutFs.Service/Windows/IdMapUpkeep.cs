@@ -3,7 +3,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
-using ScoutFs.Driver.WinFsp;
+using ScoutFs.Driver.WinFsp.Primitives;
 using ScoutFs.Driver.WinFsp.Security;
 using ScoutFs.Hosting;
 using ScoutFs.Service.Changes;

@@ -6,7 +6,9 @@ using System.Text;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging.Abstractions;
 using NUnit.Framework;
-using ScoutFs.Driver.WinFsp;
+using ScoutFs.Driver.WinFsp.Mounting;
+using ScoutFs.Driver.WinFsp.Primitives;
+using ScoutFs.Driver.WinFsp.Settings;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Inodes;
 

@@ -8,7 +8,8 @@ using System.Runtime.InteropServices;
 using System.Runtime.Loader;
 using Microsoft.Extensions.Logging;
 using NUnit.Framework;
-using ScoutFs.Driver.WinFsp;
+using ScoutFs.Driver.WinFsp.Mounting;
+using ScoutFs.Driver.WinFsp.Primitives;
 
 namespace ScoutFs.WinFsp.Binding;
 

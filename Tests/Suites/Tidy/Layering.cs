@@ -39,6 +39,15 @@ public sealed class Layering(string root, ImmutableArray<ImmutableArray<string>>
         ["Sessions"], ["Explorer"], ["Hosting"], ["Commands"],
     ]);
 
+    /// <summary>The Windows front end: conversions, the state of open files, requests, and the binding to WinFsp.
+    /// </summary>
+    public static Layering WinFsp { get; } = new("ScoutFs.Driver.WinFsp",
+    [
+        ["Primitives"], ["Security", "Names"], ["Settings", "Attributes"],
+        ["Handles"], ["Waiting", "Metadata"], ["Coherence", "Contents", "Listing"],
+        ["Links"], ["Opens", "Agents", "Hosting"], ["Mounting"],
+    ]);
+
     /// <summary>Compiles sources against the platform alone, so that their own symbols can be bound.</summary>
     public static CSharpCompilation Compile(IEnumerable<SourceFile> files) => CSharpCompilation.Create(
         "Sources",

@@ -15,6 +15,10 @@ public sealed class LayeringTests
     public void Layers_Engine_PointLeft() => Report.None(
         Layering.Engine.Check([.. SourceTree.CSharp.Where(file => file.IsBelow(TreeRules.CoreFolder))]));
 
+    [Test]
+    public void Layers_WinFsp_PointLeft() => Report.None(
+        Layering.WinFsp.Check([.. SourceTree.CSharp.Where(file => file.IsBelow("Driver/ScoutFs.Driver.WinFsp/"))]));
+
     [TestCase("using ScoutFs.Volume.Blocks; namespace ScoutFs.Volume.Format { class A { int F => Pool.Size; } }")]
     [TestCase("namespace ScoutFs.Volume.Format { class A { int F => ScoutFs.Volume.Blocks.Pool.Size; } }")]
     [TestCase("namespace ScoutFs.Volume.Format { class A { int F => Blocks.Pool.Size; } }")]

@@ -7,7 +7,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging.Abstractions;
-using ScoutFs.Driver.WinFsp;
+using ScoutFs.Driver.WinFsp.Settings;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Windows.Drives;
 using ScoutFs.Testing.Windows.Model;

@@ -5,7 +5,7 @@ using System.Linq;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Driver.WinFsp;
+using ScoutFs.Driver.WinFsp.Mounting;
 using ScoutFs.Testing.Windows.Drives;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;

@@ -1,6 +1,6 @@
 using System;
 using NUnit.Framework;
-using ScoutFs.Driver.WinFsp;
+using ScoutFs.Driver.WinFsp.Primitives;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Tests.WinFsp;

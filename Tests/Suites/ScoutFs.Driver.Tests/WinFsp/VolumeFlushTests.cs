@@ -3,8 +3,9 @@ using System.IO;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging.Abstractions;
 using NUnit.Framework;
-using ScoutFs.Driver.WinFsp;
 using ScoutFs.Driver.WinFsp.Hosting;
+using ScoutFs.Driver.WinFsp.Mounting;
+using ScoutFs.Driver.WinFsp.Settings;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.WinFsp.Host;
 

@@ -1,10 +1,9 @@
 using System;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Driver.WinFsp;
 using ScoutFs.Driver.WinFsp.Contents;
+using ScoutFs.Driver.WinFsp.Handles;
 using ScoutFs.Driver.WinFsp.Hosting;
-using ScoutFs.Driver.WinFsp.Opens;
 
 namespace ScoutFs.Driver.Tests.WinFsp;
 

@@ -6,10 +6,12 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
-using ScoutFs.Driver.WinFsp;
 using ScoutFs.Driver.WinFsp.Attributes;
 using ScoutFs.Driver.WinFsp.Contents;
+using ScoutFs.Driver.WinFsp.Handles;
 using ScoutFs.Driver.WinFsp.Opens;
+using ScoutFs.Driver.WinFsp.Primitives;
+using ScoutFs.Driver.WinFsp.Settings;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Primitives;
 

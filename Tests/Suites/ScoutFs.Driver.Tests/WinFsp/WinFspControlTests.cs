@@ -3,8 +3,11 @@ using System.Buffers.Binary;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
-using ScoutFs.Driver.WinFsp;
+using ScoutFs.Driver.WinFsp.Agents;
+using ScoutFs.Driver.WinFsp.Handles;
+using ScoutFs.Driver.WinFsp.Primitives;
 using ScoutFs.Driver.WinFsp.Security;
+using ScoutFs.Driver.WinFsp.Settings;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Tests.WinFsp;

@@ -7,10 +7,13 @@ using System.Text;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
-using ScoutFs.Driver.WinFsp;
 using ScoutFs.Driver.WinFsp.Attributes;
+using ScoutFs.Driver.WinFsp.Handles;
+using ScoutFs.Driver.WinFsp.Mounting;
 using ScoutFs.Driver.WinFsp.Opens;
+using ScoutFs.Driver.WinFsp.Primitives;
 using ScoutFs.Driver.WinFsp.Security;
+using ScoutFs.Driver.WinFsp.Settings;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Format;
 

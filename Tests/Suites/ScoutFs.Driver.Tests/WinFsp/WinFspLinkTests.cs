@@ -1,10 +1,9 @@
 using System;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Driver.WinFsp;
 using ScoutFs.Driver.WinFsp.Attributes;
-using ScoutFs.Driver.WinFsp.Links;
-using ScoutFs.Driver.WinFsp.Opens;
+using ScoutFs.Driver.WinFsp.Handles;
+using ScoutFs.Driver.WinFsp.Primitives;
 using ScoutFs.Driver.WinFsp.Security;
 using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Format;

@@ -3,9 +3,11 @@ using System.Buffers.Binary;
 using System.Collections.Generic;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Driver.WinFsp;
 using ScoutFs.Driver.WinFsp.Attributes;
+using ScoutFs.Driver.WinFsp.Handles;
+using ScoutFs.Driver.WinFsp.Primitives;
 using ScoutFs.Driver.WinFsp.Security;
+using ScoutFs.Driver.WinFsp.Settings;
 using ScoutFs.Volume.Inodes;
 
 namespace ScoutFs.Driver.Tests.WinFsp;

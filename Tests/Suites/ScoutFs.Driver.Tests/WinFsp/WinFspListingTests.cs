@@ -2,7 +2,7 @@ using System;
 using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Driver.WinFsp;
+using ScoutFs.Driver.WinFsp.Primitives;
 using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Driver.Tests.WinFsp;

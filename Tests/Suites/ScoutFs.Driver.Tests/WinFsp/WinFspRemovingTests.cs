@@ -1,9 +1,10 @@
 using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Driver.WinFsp;
 using ScoutFs.Driver.WinFsp.Contents;
+using ScoutFs.Driver.WinFsp.Handles;
 using ScoutFs.Driver.WinFsp.Opens;
+using ScoutFs.Driver.WinFsp.Primitives;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Primitives;
 

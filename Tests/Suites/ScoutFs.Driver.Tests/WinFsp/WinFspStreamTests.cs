@@ -3,11 +3,12 @@ using System.Linq;
 using System.Text;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Driver.WinFsp;
 using ScoutFs.Driver.WinFsp.Attributes;
 using ScoutFs.Driver.WinFsp.Contents;
+using ScoutFs.Driver.WinFsp.Handles;
 using ScoutFs.Driver.WinFsp.Names;
 using ScoutFs.Driver.WinFsp.Opens;
+using ScoutFs.Driver.WinFsp.Primitives;
 
 namespace ScoutFs.Driver.Tests.WinFsp;
 

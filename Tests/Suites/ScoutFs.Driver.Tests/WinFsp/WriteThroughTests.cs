@@ -1,8 +1,9 @@
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Driver.WinFsp;
 using ScoutFs.Driver.WinFsp.Contents;
-using ScoutFs.Driver.WinFsp.Opens;
+using ScoutFs.Driver.WinFsp.Handles;
+using ScoutFs.Driver.WinFsp.Primitives;
+using ScoutFs.Driver.WinFsp.Settings;
 
 namespace ScoutFs.Driver.Tests.WinFsp;
 

@@ -4,7 +4,7 @@ using System.IO;
 using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Driver.WinFsp;
+using ScoutFs.Driver.WinFsp.Primitives;
 using ScoutFs.Driver.WinFsp.Security;
 using ScoutFs.Service.Windows;
 using ScoutFs.Testing.Sizes;

@@ -1,8 +1,8 @@
 using System;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging.Abstractions;
-using ScoutFs.Driver.WinFsp;
 using ScoutFs.Driver.WinFsp.Security;
+using ScoutFs.Driver.WinFsp.Settings;
 using ScoutFs.Service.Windows;
 using ScoutFs.Testing;
 using ScoutFs.Testing.Windows.Drives;

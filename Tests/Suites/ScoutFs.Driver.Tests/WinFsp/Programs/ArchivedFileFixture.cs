@@ -5,7 +5,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Driver.WinFsp;
+using ScoutFs.Driver.WinFsp.Settings;
 using ScoutFs.Testing.Windows.Drives;
 using ScoutFs.Testing.Windows.Model;
 using ScoutFs.Volume.Primitives;

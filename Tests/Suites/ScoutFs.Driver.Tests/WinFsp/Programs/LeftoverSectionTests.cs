@@ -2,7 +2,7 @@ using System;
 using System.IO;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Driver.WinFsp;
+using ScoutFs.Driver.WinFsp.Settings;
 using ScoutFs.Testing.Windows.Drives;
 using ScoutFs.Volume.Primitives;
 using ScoutFs.WinFsp.Host.Calls;

@@ -4,7 +4,7 @@ using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Driver.WinFsp;
+using ScoutFs.Driver.WinFsp.Settings;
 using ScoutFs.Testing.Windows.Drives;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Primitives;

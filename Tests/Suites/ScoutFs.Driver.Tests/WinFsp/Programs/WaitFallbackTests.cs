@@ -1,11 +1,8 @@
-using System;
 using System.IO;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Driver.WinFsp;
+using ScoutFs.Driver.WinFsp.Settings;
 using ScoutFs.Testing.Windows.Drives;
-using ScoutFs.Volume.Data;
-using ScoutFs.Volume.Primitives;
 using ScoutFs.WinFsp.Host;
 using ScoutFs.WinFsp.Host.Calls;
 using ScoutFs.WinFsp.Host.Security;
