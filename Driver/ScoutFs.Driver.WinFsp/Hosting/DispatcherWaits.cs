@@ -124,9 +124,7 @@ internal sealed class DispatcherWaits(
         {
             if (!CompletedResult.TryTake(answer, out var result))
                 result = Owner.Wait(answer.AsTask(), _source, this);
-            return result.Status == NtStatus.Cancelled && _source.IsCancellationRequested
-                ? Interruption
-                : result;
+            return result.Status == NtStatus.Cancelled && _source.IsCancellationRequested ? Interruption : result;
         }
 
         /// <summary>Blocks until the operation completes.</summary>

@@ -5,7 +5,6 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.WinFsp.Handles;
-using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 
@@ -88,7 +87,7 @@ internal sealed class RecallWaiters : IDisposable
     {
         var (ino, start, hasTimedOut) = (file.Ino, _time.GetTimestamp(), false);
         using var source = CancellationTokenSource.CreateLinkedTokenSource(Ending, cancellationToken);
-        var request = new Request(start, file, requester, range, source);
+        var request = new Request(ino, start, file, requester, range, source);
         using var timer = _time.CreateTimer(_ => CheckTimeout(), null, requester.Limit, requester.Limit);
         lock (_mutex)
             _requests[ino] = [.. _requests.GetValueOrDefault(ino, []), request];
@@ -165,16 +164,8 @@ internal sealed class RecallWaiters : IDisposable
 
     /// <summary>A waiting request.</summary>
     internal sealed record Request(
-        long Since, OpenFile File, RecallRequester Requester, NeededRange Range, CancellationTokenSource Source)
-    {
-        /// <summary>The inode.</summary>
-        public ulong Ino { get; } = File.Ino;
-
-        /// <summary>What archive agents see, without the process name.</summary>
-        public ProgramRequest Description => new(
-            Ino, Range.Offset, Range.Length ?? 1, Range.Length is null ? DataWaitOp.Write : DataWaitOp.Read,
-            Requester.ProcessIds.FirstOrDefault(), "");
-    }
+        ulong Ino, long Since, OpenFile File, RecallRequester Requester, NeededRange Range,
+        CancellationTokenSource Source);
 
     private sealed record Extension(TimeSpan Limit, long Since);
 }

@@ -7,6 +7,7 @@ using System.Threading.Tasks;
 using ScoutFs.Driver.WinFsp.Handles;
 using ScoutFs.Driver.WinFsp.Primitives;
 using ScoutFs.Driver.WinFsp.Settings;
+using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp.Waiting;
@@ -88,12 +89,11 @@ internal sealed class Recalls(
 
     /// <summary>Lists the application requests that are waiting for recalls of the given inodes.</summary>
     public IEnumerable<ProgramRequest> ListRequests(IReadOnlySet<ulong> inos) =>
-        from request in recalls.All
-        where inos.Contains(request.Ino) && request.Range.Length != 0
-        group request.Description by request.Description.ProcessId into ofProcess
-        let program = ProgramOf(ofProcess.Key)
-        from request in ofProcess
-        select request with { Program = program };
+        from wait in recalls.All
+        where inos.Contains(wait.Ino) && wait.Range.Length != 0
+        let op = wait.Range.Length is null ? DataWaitOp.Write : DataWaitOp.Read
+        let process = wait.Requester.ProcessIds.FirstOrDefault()
+        select new ProgramRequest(wait.Ino, wait.Range.Offset, wait.Range.Length ?? 1, op, process, ProgramOf(process));
 
     /// <summary>Returns the name of a process; "" if it has exited.</summary>
     public Func<int, string> ProgramOf { get; set; } = static _ => "";

@@ -29,13 +29,13 @@ internal sealed class RenameLockMonitor : IDisposable
     private readonly ITimer _timer;
     private volatile bool _hasArrival;
     private volatile bool _isProbing;
+    private volatile int _releases;
 
     // Guarded by _mutex.
     private readonly Lock _mutex = new();
     private readonly Dictionary<string, Yields> _yields = new(StringComparer.OrdinalIgnoreCase);
     private TaskCompletionSource _contention = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long? _contendedAt;
-    private int _releases;
     private int _releasesAtContention;
     private int _waits;
     private int _holders;
@@ -72,11 +72,7 @@ internal sealed class RenameLockMonitor : IDisposable
     }
 
     /// <summary>Notes that a rename or the probe has got the lock.</summary>
-    public void NoteRelease()
-    {
-        lock (_mutex)
-            _releases++;
-    }
+    public void NoteRelease() => Interlocked.Increment(ref _releases);
 
     /// <summary>Whether an open has come back from giving way although nobody else has got the lock. It is then that of
     /// a stream's main file, for which the driver keeps the lock.</summary>
