@@ -157,12 +157,10 @@ internal sealed class OpenGate(
         {
             // DispatcherWaits makes the open give way to renames, as long as Windows sends it again.
             bool yields = request.MayRetry && monitor.CanYield(request.Path);
-            if (recalls.AgeOf(file.Ino) is { } age
-                && (request.MayPark || waited >= UserTimeout || (!yields && (age > waited ? age : waited) >= KernelTimeout)))
-            {
+            var age = recalls.AgeOf(file.Ino);
+            bool isLate = yields ? waited >= UserTimeout : waited >= KernelTimeout || age >= KernelTimeout;
+            if (age is not null && (request.MayPark || isLate))
                 return request.MayPark ? NtStatus.Park : NtStatus.FileIsOffline;
-            }
-
             if (cancellationToken.IsCancellationRequested)
                 return NtStatus.Cancelled;
             await unanswered.WaitForProgressAsync(file.Ino, RenameLockMonitor.Tick, cancellationToken);
