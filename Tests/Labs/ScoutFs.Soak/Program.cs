@@ -190,12 +190,12 @@ internal static class Program
 
           --names      at least 2000; default 10000000
 
-        soak windows-nodes [--calls N] [--seconds N] [--seed S]
+        soak windows-nodes [--calls N] [--seconds N] [--seed S] [--released]
 
           Spreads random opens, renames, deletes, writes, locks, streams and mappings over two Windows nodes and a
           Linux node, and compares each result with that of a single node. Other files wait for recalls meanwhile,
           and no call may take over 2 s of simulated time. As many further calls compare released files with online
-          ones, with fast and slow stores. Prints the number of calls by kind and status.
+          ones, with fast and slow stores; --released makes only these. Prints the number of calls by kind and status.
 
           --calls      stop after this many calls; default 1000000
           --seconds    stop after this time; default: no limit

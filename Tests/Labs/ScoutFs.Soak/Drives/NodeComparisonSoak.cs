@@ -18,17 +18,21 @@ namespace ScoutFs.Soak.Drives;
 
 /// <summary>Runs <see cref="NodeComparison"/> beside a <see cref="RecallLoad"/>, and then
 /// <see cref="ReleaseComparison"/>, one seed at a time.</summary>
-internal sealed record NodeComparisonSoak(long Calls = 1_000_000, long Seconds = long.MaxValue, ulong Seed = 1)
+internal sealed record NodeComparisonSoak(
+    long Calls = 1_000_000, long Seconds = long.MaxValue, ulong Seed = 1, bool IsReleasedOnly = false)
 {
     /// <summary>The command.</summary>
     public const string Verb = "windows-nodes";
 
     private const int CallsPerSeed = 500;
     private const int SeedsPerVolume = 100;
+    private const int BlockedThreads = 8;
 
     /// <summary>Reads the arguments; null if they are invalid.</summary>
     public static NodeComparisonSoak? Parse(ReadOnlySpan<string> args)
     {
+        if (args is ["--released", .. var others])
+            return Parse(others) is { } parsed ? parsed with { IsReleasedOnly = true } : null;
         if (args is not [var name, var text, .. var rest])
             return args.IsEmpty ? new NodeComparisonSoak() : null;
         if (!long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long value)
@@ -49,6 +53,7 @@ internal sealed record NodeComparisonSoak(long Calls = 1_000_000, long Seconds =
     /// <summary>Returns the exit status: 1 if a result differed.</summary>
     public async Task<int> RunAsync()
     {
+        _ = ThreadPool.SetMinThreads(Environment.ProcessorCount + BlockedThreads, 1);
         var watch = Stopwatch.StartNew();
         var counts = new SortedDictionary<string, long>(StringComparer.Ordinal);
         long calls = 0;
@@ -80,7 +85,7 @@ internal sealed record NodeComparisonSoak(long Calls = 1_000_000, long Seconds =
                     await Task.Factory.StartNew(
                         () =>
                         {
-                            comparison.Run(CallsPerSeed);
+                            comparison.Run(IsReleasedOnly ? 0 : CallsPerSeed);
                             recalls.Finish();
                             releases.Run(CallsPerSeed);
                         }, CancellationToken.None, TaskCreationOptions.LongRunning,
@@ -94,7 +99,7 @@ internal sealed record NodeComparisonSoak(long Calls = 1_000_000, long Seconds =
                     return 1;
                 }
 
-                calls += Math.Min(comparison.CallCount, releases.CallCount);
+                calls += releases.CallCount;
             }
 
             await mount.DisposeAsync();

@@ -42,9 +42,16 @@ internal sealed class PacedClock : FakeTimeProvider, IDisposable
             return call();
         var task = new Task<T>(call);
         _calls.Add(task);
-        var waited = TimeSpan.Zero;
+        UntilAny(task);
 #pragma warning disable VSTHRD002 // The call has a thread of its own.
-        for (double pause = 5; Task.WaitAny([task], (int)pause) < 0; pause *= 1.35)
+        return task.GetAwaiter().GetResult();
+    }
+
+    /// <summary>Lets time pass until a task has ended, which must be within <see cref="Limit"/>.</summary>
+    public void UntilAny(params Task[] tasks)
+    {
+        var waited = TimeSpan.Zero;
+        for (double pause = 5; Task.WaitAny(tasks, (int)pause) < 0; pause *= 1.35)
         {
             if ((waited += Step) > Limit)
                 throw new TimeoutException($"A call has been blocked for {Limit.TotalSeconds} s of simulated time.");
@@ -52,7 +59,6 @@ internal sealed class PacedClock : FakeTimeProvider, IDisposable
         }
 
         Longest = waited > Longest ? waited : Longest;
-        return task.GetAwaiter().GetResult();
 #pragma warning restore VSTHRD002
     }
 

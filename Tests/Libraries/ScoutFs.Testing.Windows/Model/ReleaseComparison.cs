@@ -12,8 +12,8 @@ namespace ScoutFs.Testing.Windows.Model;
 
 /// <summary>Makes the same random calls in two folders of one node, while an agent on any node keeps releasing the
 /// files of one. The results may differ only in time and in the offline attributes.</summary>
-/// <remarks>The seed decides the calls, the nodes, the store's speed and whether the program's waits are limited.
-/// </remarks>
+/// <remarks>The seed decides the calls, the nodes, the store's speed and whether the program's waits are limited. Up to
+/// four calls block threads of the pool.</remarks>
 internal sealed class ReleaseComparison
 {
     private const int KeptCalls = 60;
@@ -116,17 +116,17 @@ internal sealed class ReleaseComparison
     private string[] RunTogether(ProgramFolder folder, FolderCall[] calls)
     {
         string[] results = new string[calls.Length];
-        var all = Task.WhenAll(
-            calls.Select((call, i) => _node.Kernel.Activity.Start(() => results[i] = call.Run(folder))));
+        bool mayBreak = folder.Oplocks.Contains(OplockLevel.Batch);
+        var all = Task.WhenAll(calls.Select((call, i) => Task.Run(() => results[i] = call.Run(folder))));
         for (int recalls = 0; !all.IsCompleted; recalls++)
         {
             if (recalls == MaxRecallsPerStep)
                 throw new InvalidDataException("A call keeps waiting although its data was staged.");
-            _clock.Until(() =>
-            {
-                folder.AcknowledgeBreaks();
-                return all.IsCompleted || _archive.FindWanted(_node) is not null;
-            });
+            var nextWait = _node.Fs.NextWaitAsync();
+            if (mayBreak)
+                _clock.Until(HasProgress);
+            else if (!HasProgress())
+                _clock.UntilAny(all, nextWait);
             if (_archive.FindWanted(_node) is not var (ino, block))
                 continue;
             Note($"recall from a {_store}", $"  recall of block {block} of inode {ino}");
@@ -134,6 +134,12 @@ internal sealed class ReleaseComparison
         }
 
         return all.Exception is { } failure ? throw new InvalidDataException($"{failure}") : results;
+
+        bool HasProgress()
+        {
+            folder.AcknowledgeBreaks();
+            return all.IsCompleted || _archive.FindWanted(_node) is not null;
+        }
     }
 
     private void Note(string kind, string text)
