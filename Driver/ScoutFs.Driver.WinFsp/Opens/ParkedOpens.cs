@@ -82,9 +82,10 @@ internal sealed class ParkedOpens(
     private bool NeedsAll(OpenFile file) => file.MayWriteData
         || open.HasOther(file, static (other, _) => other.Shares.HasFlag(ShareBits.Deletes));
 
-    private bool Recalls(OpenFile file, OpenRequest request) => file.HasDataAccess
-        && request is { Overwrites: false, WantsMaximum: false } && PathParts.StreamOf(request.Path).IsEmpty
-        && policy.WaitsLong(file);
+    private bool Recalls(OpenFile file, OpenRequest request) => request.Overwrites
+        ? gate.CausesWriteback(file, request) && policy.FindRequester(file) is not null
+        : file.HasDataAccess && !request.WantsMaximum && PathParts.StreamOf(request.Path).IsEmpty
+            && policy.WaitsLong(file);
 
     private async Task<FsError> RecallWhileLinkedAsync(ulong ino, ulong offset, ulong length, CancellationToken end)
     {

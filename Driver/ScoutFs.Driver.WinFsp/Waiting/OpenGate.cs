@@ -54,9 +54,7 @@ internal sealed class OpenGate(
     /// <returns>Success; Park; RetryByAlias; FileIsOffline; Cancelled; Restart if the file may have changed.</returns>
     public ValueTask<NtStatus> PassAsync(OpenFile file, OpenRequest request, CancellationToken cancellationToken)
     {
-        // The driver writes the modified pages before it overwrites a file.
-        if (request.Overwrites && file.Stream is null && IsOffline(file) && open.HasOther(file, static (other, own) =>
-            other.Key == own.Key && other is { HasQueriedSize: true, HasReadPages: true, MayHaveDirtyPages: true }))
+        if (CausesWriteback(file, request) && IsOffline(file))
         {
             if (policy.FindRequester(file) is not null)
                 recalls.Ask(file.Ino);
@@ -69,6 +67,11 @@ internal sealed class OpenGate(
             : request.IsQuery ? new(NtStatus.RetryByAlias)
             : new(WaitAsync(file, request, pause, cancellationToken));
     }
+
+    /// <summary>Whether the driver may write modified pages for an open, as it does before an overwrite.</summary>
+    public bool CausesWriteback(OpenFile file, in OpenRequest request) =>
+        request.Overwrites && PathParts.StreamOf(request.Path).IsEmpty && open.HasOther(file, static (other, _) =>
+            other is { Stream: null, HasQueriedSize: true, HasReadPages: true, MayHaveDirtyPages: true });
 
     /// <summary>Whether a request for a path, or for one below it, waits for a recall.</summary>
     public bool IsRecalling(string path) => recalls.All.Any(request => open.IsAtOrBelow(request.File, path));

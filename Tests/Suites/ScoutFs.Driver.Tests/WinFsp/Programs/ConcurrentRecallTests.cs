@@ -1,9 +1,11 @@
+using System;
 using System.Diagnostics;
 using System.IO;
 using System.Linq;
 using System.Threading;
 using NUnit.Framework;
 using ScoutFs.Testing.Windows.Drives;
+using ScoutFs.Testing.Windows.Model;
 using ScoutFs.WinFsp.Host.Security;
 
 namespace ScoutFs.Driver.Tests.WinFsp.Programs;
@@ -48,6 +50,23 @@ internal sealed class ConcurrentRecallTests(bool isSlow) : ArchivedFileFixture(i
         SleepWithOplock(seconds: IsSlow ? 20 : 12);
         Stage(files);
         Finish(readers);
+    }
+
+    [Test]
+    public void Overwrite_OfAnOfflineFileWithAModifiedPage_WaitsOffTheDrive()
+    {
+        var offline = Archive(@"X:\f");
+        var file = Open(@"X:\f", ReadWrite);
+        Assert.That(NodeComparison.Wait(Fs.ReleaseAsync(offline.Ino, Page, Page, offline.Version, None)), Is.Default);
+        Assert.That(Kernel.Map(file, out var view).Status | view!.Write(0, Name("old")), Is.Zero);
+        view.Dispose();
+        var saver = Begin("Overwrite", () => TryOpen(@"X:\f", out _, ReadWrite, FileMode.Create));
+        ExpectRecall(offline, saver);
+        Expect(Clock.Promptly(RenameUnrelatedFile));
+        _ = NodeComparison.Wait(
+            Agent.StageAsync(offline.Ino, Page, offline.Data.AsMemory(Page, Page), offline.Version, None));
+        Finish(saver);
+        Assert.That(Stat(file).Size, Is.Zero);
     }
 
     [Test]
