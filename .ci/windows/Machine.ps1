@@ -176,6 +176,24 @@ function Get-OwnAddress {
     @(Get-NetIPAddress -InterfaceIndex $route.InterfaceIndex -AddressFamily IPv4)[0].IPAddress
 }
 
+# Runs the recall checks, also through SMB, with other mount options for S:. $Way is what "status" must report.
+function Test-LongWaits([string] $Way, [string] $Options) {
+    $file = Join-Path $ConfigurationFolder 'scoutfs.json'
+    $original = [IO.File]::ReadAllText($file)
+    $volume = @{ meta = $State.Devices[0]; data = $State.Devices[1]; mountPoint = 'S:'; options = $Options }
+    Stop-Drive
+    try {
+        [IO.File]::WriteAllText($file, (ConvertTo-Json @{ volumes = @{ archive = $volume } } -Depth 3))
+        Start-Drive
+        Invoke-SelfTest "waits-in-$Way" S:\ --only 'recall,smb' --allow-disruption
+        Assert-Equal (Get-Node S:).recall_waits $Way 'The call in which recalls wait'
+        Assert-Checked "waits-in-$Way" 'recall', 'smb'
+    } finally {
+        [IO.File]::WriteAllText($file, $original)
+        Stop-Drive
+    }
+}
+
 # Mounts a new volume on two nodes, at the drives or directories given, and tests it through both.
 function Test-TwoNodes([string] $Folder, [string] $Address, [string[]] $MountPoints) {
     $meta, $data, $certificates = foreach ($name in 'meta.img', 'data.img', 'certs') { Join-Path $Folder $name }

@@ -54,10 +54,15 @@ $Steps['copy'] = {
 
 $Steps['selftest'] = {
     Start-Drive
-    Invoke-SelfTest scoutfs S:\ --allow-disk-full
+    Invoke-SelfTest scoutfs S:\ --allow-disk-full --allow-disruption
     $null = Invoke-Program fltmc.exe instances -OutputFile (Join-Path $Results 'filters.txt')
     Assert-Checked scoutfs 'recall', 'smb'
 }
+
+# With tape, opens wait on a second volume. Where that does not work, reads wait.
+$Steps['waits-in-open'] = { Test-LongWaits open 'recall_seconds=3600' }
+
+$Steps['waits-in-read'] = { Test-LongWaits read 'recall_seconds=3600,wait_volume=0' }
 
 $Steps['preshutdown'] = {
     foreach ($attempt in 1..10) {

@@ -130,7 +130,8 @@ jobs:
       matrix:
         include:
           - { os: windows-2025, package: wix, winfsp: '2.2', sector: 512, skip: '' }
-          # WinFsp's suite is that of 2.2, and tests fixes that 2.1 lacks. Only one host runs Defender, to show its effect.
+          # WinFsp's suite is that of 2.2, and tests fixes that 2.1 lacks.
+          # Only one host runs Defender, to show its effect.
           - { os: windows-2022, package: wixl, winfsp: '2.1', sector: 4096, skip: 'winfsp-tests,defender' }
     runs-on: ${{ matrix.os }}
     timeout-minutes: 240

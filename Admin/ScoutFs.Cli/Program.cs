@@ -107,7 +107,7 @@ internal static class Program
             TopCommand.Create(),
             ScrubCommands.Create(),
             SelfTestCommand.Create(),
-            MappedReadCommand.Create(),
+            SecondProcess.Create(),
             DisksCommand.Create(),
             MkfsCommand.Create(),
             PrintCommand.Create(),

@@ -11,7 +11,8 @@ namespace ScoutFs.Cli.SelfTest;
 
 /// <summary>What one check works with. Only the check's own thread may use the random numbers.</summary>
 /// <param name="Root">An empty directory for this check alone.</param>
-/// <param name="SecondRoot">The same directory through the second mount; without one, the same path.</param>
+/// <param name="SecondRoot">The same directory through the second mount or a share; without one, the same path.
+/// </param>
 /// <param name="Settings">The command line.</param>
 /// <param name="Random">Seeded by the run's seed and the check's name.</param>
 /// <param name="Time">The clock for measurements.</param>
@@ -45,6 +46,24 @@ internal sealed record CheckContext(
 #pragma warning disable VSTHRD002 // A check runs on its own thread.
     public void Sleep(TimeSpan duration) => Task.Delay(duration, Time, Token).GetAwaiter().GetResult();
 #pragma warning restore VSTHRD002
+
+    /// <summary>Polls a condition, and fails the check unless it holds within the limit of a prompt call.</summary>
+    public void WaitUntil(Func<bool> condition, string otherwise)
+    {
+        for (var waited = TimeSpan.Zero; !condition(); waited += PollInterval)
+        {
+            Expect.That(waited < BackgroundCall.PromptLimit, otherwise);
+            Sleep(PollInterval);
+        }
+    }
+
+    /// <summary>Skips a check that is not safe in production, unless the user has allowed it.</summary>
+    /// <param name="effect">What the check does, beginning with a verb.</param>
+    public void RequireDisruption(string effect)
+    {
+        if (!Settings.AllowsDisruption)
+            throw CheckStoppedException.Skip($"needs --allow-disruption, because it {effect}");
+    }
 
     /// <summary>Runs work on several threads that start together, and rethrows the first failure.</summary>
     /// <param name="count">How many threads.</param>

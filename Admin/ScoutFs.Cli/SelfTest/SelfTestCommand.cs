@@ -35,6 +35,11 @@ internal static class SelfTestCommand
         {
             Description = "Windows: also request more space than the volume has. Not for volumes in production.",
         };
+        var disruption = new Option<bool>("--allow-disruption")
+        {
+            Description = "Windows: also block the drive for 12 s, and run a copy of this program as dllhost.exe. "
+                + "Not for hosts in production.",
+        };
         var timeout = CliNumbers.NumberOption("SECONDS", "--timeout");
         timeout.Description = $"Time limit of each check. [default: {DefaultTimeoutSeconds}]";
         var seed = CliNumbers.NumberOption("NUMBER", "--seed");
@@ -64,7 +69,8 @@ internal static class SelfTestCommand
                 "Exit code 0: no check failed; 1: a check failed or timed out; 2: the checks could not start.",
             },
         };
-        foreach (var option in new Option[] { only, skip, noSpeed, list, diskFull, timeout, seed, json, report })
+        Option[] options = [only, skip, noSpeed, list, diskFull, disruption, timeout, seed, json, report];
+        foreach (var option in options)
             command.Add(option);
         command.Add(directory);
         command.Add(second);
@@ -79,7 +85,8 @@ internal static class SelfTestCommand
                     parse.GetValue(second),
                     TimeSpan.FromSeconds((long)seconds),
                     parse.GetValue(seed) ?? (ulong)Random.Shared.Next(),
-                    parse.GetValue(diskFull));
+                    parse.GetValue(diskFull),
+                    parse.GetValue(disruption));
                 var checks = Select(
                     NamesOf(parse.GetValue(only), only.Name),
                     NamesOf(parse.GetValue(skip), skip.Name),

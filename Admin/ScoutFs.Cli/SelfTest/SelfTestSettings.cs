@@ -8,5 +8,11 @@ namespace ScoutFs.Cli.SelfTest;
 /// <param name="Timeout">Time limit of each check, of the setup and of the cleanup.</param>
 /// <param name="Seed">Seed of all random data and operations.</param>
 /// <param name="AllowsDiskFull">Checks may request more space than the volume has.</param>
+/// <param name="AllowsDisruption">Checks may block the drive, and imitate a program of Windows.</param>
 internal sealed record SelfTestSettings(
-    string Directory, string? SecondDirectory, TimeSpan Timeout, ulong Seed, bool AllowsDiskFull);
+    string Directory,
+    string? SecondDirectory,
+    TimeSpan Timeout,
+    ulong Seed,
+    bool AllowsDiskFull,
+    bool AllowsDisruption = false);

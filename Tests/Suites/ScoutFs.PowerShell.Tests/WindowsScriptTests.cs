@@ -295,6 +295,25 @@ internal sealed class WindowsScriptTests
         Fails("$Results = $here; Assert-Checked ntfs cluster", "cluster: no such checks");
     }
 
+    [Test]
+    public void LongWaits_OnAMountThatFellBack_FailAndRestoreTheConfiguration()
+    {
+        File.WriteAllText(Path.Combine(_folder, "scoutfs.json"), "original");
+        const string Script = """
+            & {
+                $ConfigurationFolder, $State = $here, @{ Devices = 'meta', 'data' }
+                function Stop-Drive { }
+                function Start-Drive { }
+                function Invoke-SelfTest { Copy-Item $here/scoutfs.json $here/tested.json }
+                function Get-Node { @{ recall_waits = 'read' } }
+                & $Steps['waits-in-open']
+            }
+            """;
+        Fails(Script, "is 'read'; expected 'open'");
+        Assert.That(File.ReadAllText(Path.Combine(_folder, "tested.json")), Does.Contain("recall_seconds=3600"));
+        Assert.That(File.ReadAllText(Path.Combine(_folder, "scoutfs.json")), Is.EqualTo("original"));
+    }
+
     [TestCase("", null)]
     [TestCase("function Set-ItemProperty { }", "its mode is 'Passive Mode'")]
     [TestCase("function Set-MpPreference { }", "RealTimeProtectionEnabled is false")]

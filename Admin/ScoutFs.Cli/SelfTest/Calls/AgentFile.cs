@@ -6,6 +6,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Grpc.Core;
 using ScoutFs.AdminApi;
+using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Cluster.Grpc.Archive;
 
 namespace ScoutFs.Cli.SelfTest.Calls;
@@ -15,6 +16,8 @@ namespace ScoutFs.Cli.SelfTest.Calls;
 internal sealed class AgentFile : IDisposable
 {
     private const int MinRecallSeconds = 15;
+    private const int DefaultRecallSeconds = 20;
+    private const int MaxShortRecallSeconds = 30;
 
     // Windows reports the last close of a file some time after CloseHandle.
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(5);
@@ -22,6 +25,8 @@ internal sealed class AgentFile : IDisposable
     private readonly CheckContext _test;
     private readonly NodeAdminClient _node;
     private readonly string _inside;
+    private readonly bool _ownsNode;
+    private NodeStatus? _status;
     private ulong? _ino;
     private ulong _version;
     private byte[] _released = [];
@@ -32,7 +37,25 @@ internal sealed class AgentFile : IDisposable
     {
         _test = test;
         (_node, _inside) = Wait(NodeAdminClient.FindOfFileAsync(test.PathOf(name), test.Token)) ?? throw NoAccess();
+        _ownsNode = true;
     }
+
+    /// <summary>Uses the connection of another file in the same directory, which must be disposed later.</summary>
+    public AgentFile(AgentFile sibling, string name)
+    {
+        (_test, _node, _status) = (sibling._test, sibling._node, sibling.Status);
+        _inside = sibling._inside[..^Path.GetFileName(sibling._inside).Length] + name;
+    }
+
+    /// <summary>How long a call waits for a recall, unless an archiver extends that.</summary>
+    public TimeSpan RecallTimeout => TimeSpan.FromSeconds(Status.Options.TryGetValue("recall_seconds", out string? text)
+        ? int.Parse(text, CultureInfo.InvariantCulture)
+        : DefaultRecallSeconds);
+
+    /// <summary>Whether the mount's options make the open of an offline file wait, instead of its reads.</summary>
+    public bool WaitsInOpen => RecallTimeout.TotalSeconds > MaxShortRecallSeconds && Status.RecallWaits == "open";
+
+    private NodeStatus Status => _status ??= Wait(_node.GetStatusAsync(_test.Token));
 
     private ArchiveStub Archive => _node.Archive;
 
@@ -42,33 +65,70 @@ internal sealed class AgentFile : IDisposable
     public void Link(string suffix) =>
         Call(Archive.CreateLinkAsync, new CreateLinkRequest { Ino = Ino, Path = Archive.ToName(_inside + suffix) });
 
+    /// <summary>Sets the owner, group and mode as a Linux node does.</summary>
+    public void SetLinuxOwner(uint uid, uint gid, UnixFileMode mode) => Call(
+        Archive.SetPosixAttributesAsync,
+        new PosixAttributesRequest { Ino = Ino, Uid = uid, Gid = gid, Mode = (uint)mode });
+
+    /// <summary>The data_version. The node sets its top bit while a writer may have cached changes.</summary>
+    public ulong ReadVersion() => Call(Archive.GetFileAsync, new FileRequest { Ino = Ino }).DataVersion;
+
     /// <summary>Releases the file. Skips the check if the mount would not let this process wait for it.</summary>
     /// <param name="bytes">The file's data, in whole blocks.</param>
     public void Release(byte[] bytes)
     {
         RequireRecalls();
         long start = _test.Time.GetTimestamp();
-        while (TryRelease(bytes.Length) is { } refusal)
+        while (TryRelease(bytes, ReadVersion()) is { } refusal)
         {
-            Expect.That(_test.Time.GetElapsedTime(start) < CloseTimeout, $"the file is closed, but {refusal}");
+            Expect.That(
+                _test.Time.GetElapsedTime(start) < CloseTimeout,
+                $"the file is closed, but its release fails: {refusal}");
             _test.Sleep(CheckContext.PollInterval);
         }
+    }
 
-        _released = bytes;
+    /// <summary>Releases the file if it has this version.</summary>
+    /// <returns>Why the node refused, or null.</returns>
+    public string? TryRelease(byte[] bytes, ulong version)
+    {
+        try
+        {
+            var request = new ReleaseRequest { Ino = Ino, DataVersion = version, Length = (ulong)bytes.Length };
+            _ = Call(Archive.ReleaseAsync, request);
+            (_released, _version) = (bytes, version);
+            return null;
+        }
+        catch (NodeAdminException exception)
+        {
+            return exception.Message;
+        }
+    }
+
+    /// <summary>Whether the node asks agents for data of the file at or after an offset.</summary>
+    public bool IsRequested(int offset = 0)
+    {
+        ulong ino = Ino;
+        var waiters = Archive.ListAsync(Archive.ListWaiting, new WaitingRequest(), piece => piece.Waiting, _test.Token);
+        return Wait(waiters.AnyAsync(one => one.Ino == ino && one.Offset >= (ulong)offset, _test.Token).AsTask());
     }
 
     /// <summary>Starts a call, and returns when it waits for offline data at or after an offset.</summary>
     public BackgroundCall StartWaiting(int offset, Action work)
     {
         var call = new BackgroundCall(work);
-        var waiters = Archive.ListAsync(Archive.ListWaiting, new WaitingRequest(), piece => piece.Waiting, _test.Token);
-        while (!Wait(waiters.AnyAsync(one => one.Ino == Ino && one.Offset >= (ulong)offset, _test.Token).AsTask()))
+        WaitUntilRequested(offset, call);
+        return call;
+    }
+
+    /// <summary>Returns when a call waits for offline data at or after an offset.</summary>
+    public void WaitUntilRequested(int offset, BackgroundCall call)
+    {
+        while (!IsRequested(offset))
         {
             if (call.TryJoin(CheckContext.PollInterval))
                 throw CheckStoppedException.Skip("the call did not wait: a cache or another agent had the data");
         }
-
-        return call;
     }
 
     /// <summary>Stages the data from the end of the last call up to an offset.</summary>
@@ -94,7 +154,8 @@ internal sealed class AgentFile : IDisposable
         }
         finally
         {
-            _node.Dispose();
+            if (_ownsNode)
+                _node.Dispose();
         }
     }
 
@@ -126,33 +187,15 @@ internal sealed class AgentFile : IDisposable
         _stagedBytes = endBytes;
     }
 
-    private string? TryRelease(int lengthBytes)
-    {
-        // The node sets the top bit while a writer may have cached changes.
-        _version = Call(Archive.GetFileAsync, new FileRequest { Ino = Ino }).DataVersion;
-        if (_version > long.MaxValue)
-            return "it has no valid data_version";
-        try
-        {
-            var request = new ReleaseRequest { Ino = Ino, DataVersion = _version, Length = (ulong)lengthBytes };
-            _ = Call(Archive.ReleaseAsync, request);
-            return null;
-        }
-        catch (NodeAdminException exception)
-        {
-            return $"its release fails: {exception.Message}";
-        }
-    }
-
     private void RequireRecalls()
     {
         string? program = Path.GetFileNameWithoutExtension(Environment.ProcessPath);
-        foreach (var (name, value) in Wait(_node.GetStatusAsync(_test.Token)).Options)
+        foreach (var (name, value) in Status.Options)
         {
             bool prevents = name switch
             {
                 "recall" => value == "0",
-                "recall_seconds" => int.Parse(value, CultureInfo.InvariantCulture) < MinRecallSeconds,
+                "recall_seconds" => RecallTimeout.TotalSeconds < MinRecallSeconds,
                 "never_recall" => value.Split(':').Contains(program, StringComparer.OrdinalIgnoreCase),
                 _ => false,
             };

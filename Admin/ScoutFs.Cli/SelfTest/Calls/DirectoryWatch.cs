@@ -78,17 +78,17 @@ internal sealed class DirectoryWatch : IDisposable
             Expect.That(
                 signalled == 0,
                 $"no notification ({action}, {name}) in {Timeout.TotalSeconds} s; got [{string.Join(", ", _seen)}]");
-            _isPending = false;
-            Expect.Succeeds(Win32.GetOverlappedResult(_directory, Overlapped, out int count, false), "notification");
-            for (int at = 0, next = count; next != 0; at += next)
-            {
-                next = BitConverter.ToInt32(_buffer, at);
-                string changed = Encoding.Unicode.GetString(_buffer, at + 12, BitConverter.ToInt32(_buffer, at + 8));
-                _seen.Add(((ChangeAction)BitConverter.ToInt32(_buffer, at + 4), changed));
-            }
-
-            Request();
+            Receive();
         }
+    }
+
+    /// <summary>All changes that have been reported so far.</summary>
+    public List<(ChangeAction Action, string Name)> ListChanges()
+    {
+        // One request has the first change, and the next all that Windows has buffered since.
+        for (int request = 0; request < 2 && _completed.WaitOne(CheckContext.PollInterval); request++)
+            Receive();
+        return [.. _seen];
     }
 
     /// <inheritdoc/>
@@ -99,6 +99,20 @@ internal sealed class DirectoryWatch : IDisposable
             _ = Win32.GetOverlappedResult(_directory, Overlapped, out _, waits: true);
         _directory.Dispose();
         _completed.Dispose();
+    }
+
+    private void Receive()
+    {
+        _isPending = false;
+        Expect.Succeeds(Win32.GetOverlappedResult(_directory, Overlapped, out int count, false), "notification");
+        for (int at = 0, next = count; next != 0; at += next)
+        {
+            next = BitConverter.ToInt32(_buffer, at);
+            string changed = Encoding.Unicode.GetString(_buffer, at + 12, BitConverter.ToInt32(_buffer, at + 8));
+            _seen.Add(((ChangeAction)BitConverter.ToInt32(_buffer, at + 4), changed));
+        }
+
+        Request();
     }
 
     private void Request()

@@ -8,7 +8,7 @@ using ScoutFs.AdminApi;
 
 namespace ScoutFs.Cli.SelfTest.Calls;
 
-/// <summary>A shared, writable mapping of a whole file.</summary>
+/// <summary>A shared mapping of a whole file.</summary>
 /// <remarks>
 /// Managed code never touches the pages: a page fault that hangs there would block the garbage collector, and with it
 /// the timeout. On Linux the kernel does the copying, so that a failed fault is EFAULT instead of SIGBUS.
@@ -17,13 +17,14 @@ internal sealed class MappedView : IDisposable
 {
     private readonly MemoryMappedViewAccessor _view;
 
-    public MappedView(SafeFileHandle file, string path)
+    public MappedView(
+        SafeFileHandle file, string path, MemoryMappedFileAccess access = MemoryMappedFileAccess.ReadWrite)
     {
         try
         {
             using var mapping = MemoryMappedFile.CreateFromFile(
-                file, null, 0, MemoryMappedFileAccess.ReadWrite, HandleInheritability.None, leaveOpen: true);
-            _view = mapping.CreateViewAccessor();
+                file, null, 0, access, HandleInheritability.None, leaveOpen: true);
+            _view = mapping.CreateViewAccessor(0, 0, access);
         }
         catch (IOException exception) when (OperatingSystem.IsLinux() && exception.HResult == Libc.NoDevice)
         {

@@ -15,6 +15,7 @@ internal static class Win32
     public const uint AppendData = 4;
     public const uint ReadAttributes = 0x80;
     public const uint Delete = 0x10000;
+    public const uint MaximumAllowed = 0x2000000;
     public const uint Read = 0x80000000;
     public const uint Write = 0x40000000;
     public const uint ReadWrite = Read | Write;
@@ -46,7 +47,9 @@ internal static class Win32
     public const int AlreadyExists = 183;
     public const int NameTooLong = 206;
     public const int DeletePending = 303;
+    public const int UserMappedFile = 1224;
     public const int PrivilegeNotHeld = 1314;
+    public const int FileOffline = 4350;
 
     private const string Library = "kernel32.dll";
 
@@ -116,8 +119,8 @@ internal static class Win32
     }
 
     /// <summary>Sends a control code that returns nothing.</summary>
-    public static bool Control(SafeFileHandle file, uint code, byte[] input) =>
-        DeviceIoControl(file, code, input, input.Length, null, 0, out _, 0);
+    public static bool Control(SafeFileHandle file, uint code, byte[] input, nint overlapped = 0) =>
+        DeviceIoControl(file, code, input, input.Length, null, 0, out _, overlapped);
 
     /// <summary>Sends FSCTL_SET_SPARSE.</summary>
     public static bool SetSparse(SafeFileHandle file) => Control(file, 0x900c4, [1]);
@@ -137,11 +140,24 @@ internal static class Win32
         return new string(root, 0, Array.IndexOf(root, '\0'));
     }
 
+    /// <summary>The path of an open file, without its volume. Fails the check on error.</summary>
+    public static string FinalPathOf(SafeFileHandle file)
+    {
+        const int WithoutVolume = 4;
+        char[] path = new char[short.MaxValue + 1];
+        int length = GetFinalPath(file, path, path.Length, WithoutVolume);
+        Expect.Succeeds(length > 0, "GetFinalPathNameByHandle");
+        return new string(path, 0, length);
+    }
+
     [DllImport(Library, EntryPoint = "FlushFileBuffers", SetLastError = true)]
     public static extern bool FlushFileBuffers(SafeFileHandle file);
 
     [DllImport(Library, EntryPoint = "ReadFile", SetLastError = true)]
     public static extern bool ReadFile(SafeFileHandle file, byte[] buffer, int size, out int done, nint overlapped);
+
+    [DllImport(Library, EntryPoint = "ReadFile", SetLastError = true)]
+    public static extern bool ReadFile(SafeFileHandle file, ref byte pinned, int size, nint done, nint overlapped);
 
     [DllImport(Library, EntryPoint = "WriteFile", SetLastError = true)]
     public static extern bool WriteFile(SafeFileHandle file, byte[] buffer, int size, out int done, nint overlapped);
@@ -242,6 +258,9 @@ internal static class Win32
     [DllImport(Library, EntryPoint = "LockFileEx", SetLastError = true)]
     private static extern bool LockFile(
         SafeFileHandle file, int flags, int reserved, int length, int lengthHigh, nint[] overlapped);
+
+    [DllImport(Library, EntryPoint = "GetFinalPathNameByHandleW", CharSet = CharSet.Unicode, SetLastError = true)]
+    private static extern int GetFinalPath(SafeFileHandle file, [Out] char[] path, int length, int flags);
 
     [DllImport(Library, EntryPoint = "GetVolumePathNameW", CharSet = CharSet.Unicode, SetLastError = true)]
     private static extern bool GetVolumePathName(string path, [Out] char[] root, int length);

@@ -58,7 +58,8 @@ internal static class WindowsSecurity
     public static List<CommonAce> EntriesOf(RawSecurityDescriptor descriptor) =>
         [.. descriptor.DiscretionaryAcl?.OfType<CommonAce>() ?? []];
 
-    private static byte[] Encode(string sddl)
+    /// <summary>A descriptor in binary form, in a pinned array.</summary>
+    public static byte[] Encode(string sddl)
     {
         var descriptor = new RawSecurityDescriptor(sddl);
         byte[] bytes = GC.AllocateArray<byte>(descriptor.BinaryLength, pinned: true);

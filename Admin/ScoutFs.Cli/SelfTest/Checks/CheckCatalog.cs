@@ -1,6 +1,8 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Runtime.Versioning;
+using ScoutFs.Cli.SelfTest.Calls;
 
 namespace ScoutFs.Cli.SelfTest.Checks;
 
@@ -17,7 +19,7 @@ internal static class CheckCatalog
             checks.AddRange(WindowsStreamChecks.All);
             checks.AddRange(WindowsLinkChecks.All);
             checks.AddRange(WindowsSecurityChecks.All);
-            checks.AddRange(WindowsRecallChecks.All);
+            checks.AddRange(OnDriveAndShare());
             checks.AddRange(WindowsClusterChecks.All);
         }
         else
@@ -31,5 +33,21 @@ internal static class CheckCatalog
         // Groups that have checks in several classes stay together.
         var groups = checks.ConvertAll(check => check.Group);
         return [.. checks.OrderBy(check => groups.IndexOf(check.Group))];
+    }
+
+    // In these checks the second root is the application's way to the first mount: the drive itself, or a share.
+    [SupportedOSPlatform("windows")]
+    private static IEnumerable<Check> OnDriveAndShare()
+    {
+        Check[] forAnyClient =
+        [
+            .. WindowsRecallChecks.ForAnyClient, .. WindowsReaderChecks.ForAnyClient, .. WindowsWaitChecks.ForAnyClient,
+            .. WindowsPolicyChecks.ForAnyClient, .. WindowsSecurityChecks.ForAnyClient,
+        ];
+        Check[] local = [.. WindowsRecallChecks.Local, .. WindowsReaderChecks.Local, .. WindowsPolicyChecks.Local];
+        foreach (var check in forAnyClient.Concat(local))
+            yield return check with { Run = test => check.Run(test with { SecondRoot = test.Root }) };
+        foreach (var check in forAnyClient)
+            yield return new("smb" + check.Name[check.Group.Length..], test => LoopbackShare.Run(test, check.Run));
     }
 }

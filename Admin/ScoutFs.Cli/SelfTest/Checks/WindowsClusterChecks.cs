@@ -1,11 +1,15 @@
 using System;
 using System.IO;
+using System.Linq;
+using System.Runtime.Versioning;
 using System.Threading;
+using Microsoft.Win32.SafeHandles;
 using ScoutFs.Cli.SelfTest.Calls;
 
 namespace ScoutFs.Cli.SelfTest.Checks;
 
 /// <summary>Handles and mappings on the second drive, whose files are changed through the first.</summary>
+[SupportedOSPlatform("windows")]
 internal static class WindowsClusterChecks
 {
     // Lets the second node learn of a change.
@@ -18,6 +22,10 @@ internal static class WindowsClusterChecks
         OnTwoDrives("cluster.store-after-write", StoreAfterWrite),
         OnTwoDrives("cluster.new-view", NewView),
         OnTwoDrives("cluster.delete-detached", DeleteDetached),
+        OnTwoDrives("cluster.delete-at-close", DeleteAtClose),
+        OnTwoDrives("cluster.replaced-directory", ReplacedDirectory),
+        OnTwoDrives("cluster.rename-events", RenameEvents),
+        OnTwoDrives("cluster.dirty-pages", WindowsPolicyChecks.DirtyPages),
         OnTwoDrives("cluster.lookups", ContendedLookups),
     ];
 
@@ -134,6 +142,75 @@ internal static class WindowsClusterChecks
 
         Expect.Listing(test.Root, ["f"], "listing after the delete");
         Expect.Contents(test.PathOf("f"), [2], "new file after the delete");
+    }
+
+    // The close races with the second node, which opens the file itself to move the handle to the new path.
+    private static void DeleteAtClose(CheckContext test)
+    {
+        OsFiles.Put(test.PathOf("f"), [0]);
+        for (byte round = 1; round <= 20; round++)
+        {
+            using (var old = Expect.Opened(Win32.Open(test.SecondPathOf("f"), Win32.Read | Win32.Delete), "open"))
+            {
+                Expect.Succeeds(OsFiles.Rename(test.PathOf("f"), test.PathOf("rotated")), "rename of an open file");
+                OsFiles.Put(test.PathOf("f"), [round]);
+                test.Sleep(TimeSpan.FromMilliseconds((round - 1) * (round - 1)));
+                Expect.Succeeds(Win32.SetDeletePending(old, isPending: true), "delete through the old handle");
+            }
+
+            Expect.Listing(test.Root, ["f"], $"listing after close {round}");
+            Expect.Contents(test.PathOf("f"), [round], "new file after the delete");
+        }
+    }
+
+    // A working directory denies deletion. Only a Linux node ignores that, so otherwise the handle allows it.
+    private static void ReplacedDirectory(CheckContext test)
+    {
+        OsFiles.MakeDirectory(test.PathOf("out"));
+        using var sharing = Hold(Win32.ShareAll);
+        using var denying = Hold(FileShare.ReadWrite);
+        if (!OsFiles.RemoveDirectory(test.PathOf("out")))
+        {
+            denying.Dispose();
+            Expect.Succeeds(OsFiles.RemoveDirectory(test.PathOf("out")), "rmdir of an open directory");
+        }
+
+        OsFiles.MakeDirectory(test.PathOf("out"));
+        OsFiles.Put(test.PathOf("out/saved"), [1]);
+        OsFiles.Put(test.PathOf("out/new"), [2]);
+        SecondProcess.Rename(test, test.SecondPathOf("out/new"), test.SecondPathOf("out/saved"));
+        Expect.Contents(test.PathOf("out/saved"), [2], "file saved by a rename in the new directory");
+
+        SafeFileHandle Hold(FileShare share) => Expect.Opened(
+            Win32.Open(test.SecondPathOf("out"), Win32.ReadData, share, flags: Win32.BackupSemantics), "open");
+    }
+
+    private static void RenameEvents(CheckContext test)
+    {
+        foreach (string name in new[] { "from", "replaced", "new" })
+            OsFiles.Put(test.PathOf(name), [1]);
+        using var renamed = OsFiles.Open(test.SecondPathOf("from"), options: OpenOptions.ReadOnly);
+        using var replaced = OsFiles.Open(test.SecondPathOf("replaced"), options: OpenOptions.ReadOnly);
+        using var root = new DirectoryWatch(Win32.VolumeRootOf(test.SecondRoot), test.Token);
+        using var watch = new DirectoryWatch(test.SecondRoot, test.Token);
+        watch.WaitUntilActive(attempt => OsFiles.Put(test.PathOf($"probe{attempt}"), []));
+        Expect.Succeeds(OsFiles.Rename(test.PathOf("from"), test.PathOf("to")), "rename of an open file");
+        Win32.PosixRename(test.PathOf("new"), test.PathOf("replaced"));
+        Expect.Contents(test.SecondPathOf("replaced"), [1], "new file while the old one is open");
+        test.Sleep(BackgroundCall.PromptLimit);
+        OsFiles.Put(test.PathOf("end"), []);
+        watch.WaitFor(ChangeAction.Added, "end");
+
+        var names = watch.ListChanges().FindAll(change => change.Action != ChangeAction.Modified);
+        foreach (string name in new[] { "from", "to" })
+        {
+            Expect.That(
+                names.Count(change => change.Name == name) == 1,
+                $"expected one notification for \"{name}\", but got [{string.Join(", ", names)}]");
+        }
+
+        foreach (var (_, name) in names.Concat(root.ListChanges()))
+            Expect.That(!name.StartsWith(".scoutfs-", StringComparison.Ordinal), $"a watcher was notified of {name}");
     }
 
     // The first node keeps taking the directory's cluster lock, so that the lookups queue.

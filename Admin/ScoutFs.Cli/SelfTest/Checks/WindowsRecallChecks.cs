@@ -7,21 +7,29 @@ namespace ScoutFs.Cli.SelfTest.Checks;
 
 /// <summary>A call that waits for offline data gets it, and delays no other call. The check acts as the agent.
 /// </summary>
+/// <remarks>Applications use the second root.</remarks>
 internal static class WindowsRecallChecks
 {
     private const int FileBytes = 1 << 20;
     private const int LastBlock = FileBytes - OsFiles.BlockBytes;
 
-    // Long enough for a blocked open to exceed its limit.
-    private static readonly TimeSpan SlowRecall = BackgroundCall.PromptLimit * 1.5;
-
     // The node cancels the waits of a process within 5 s of its exit.
     private static readonly TimeSpan ExitDetection = TimeSpan.FromSeconds(7);
 
-    public static Check[] All =>
+    /// <summary>Long enough for a blocked open to exceed its limit.</summary>
+    public static TimeSpan SlowRecall { get; } = BackgroundCall.PromptLimit * 1.5;
+
+    /// <summary>The checks that hold for an SMB client too.</summary>
+    public static Check[] ForAnyClient =>
     [
         new("recall.staged-write", StagedWrite),
         new("recall.stream-open", StreamOpen),
+        new("recall.stream-sharing", StreamSharing),
+    ];
+
+    /// <summary>The checks that an SMB client's cache would defeat.</summary>
+    public static Check[] Local =>
+    [
         new("recall.overlapping-reads", OverlappingReads),
         new("recall.leftover-section", test => LeftoverSection(test, firstRecalls: true)),
         new("recall.leftover-no-recall", test => LeftoverSection(test, firstRecalls: false)),
@@ -29,9 +37,9 @@ internal static class WindowsRecallChecks
 
     private static (string Path, byte[] Bytes) Create(CheckContext test)
     {
-        var (path, bytes) = (test.PathOf("f"), test.Bytes(FileBytes));
-        OsFiles.Put(path, bytes);
-        return (path, bytes);
+        byte[] bytes = test.Bytes(FileBytes);
+        OsFiles.Put(test.PathOf("f"), bytes);
+        return (test.SecondPathOf("f"), bytes);
     }
 
     private static void StagedWrite(CheckContext test)
@@ -40,9 +48,13 @@ internal static class WindowsRecallChecks
         using var agent = new AgentFile(test, "f");
         agent.Release(bytes);
         using var unrelated = new UnrelatedCalls(test, test.Root);
-        using var file = OsFiles.Open(path);
         byte[] change = test.Bytes(100);
-        var write = agent.StartWaiting(0, () => RandomAccess.Write(file, change, FileBytes - change.Length));
+        var write = agent.StartWaiting(0, () =>
+        {
+            using var file = OsFiles.Open(path);
+            RandomAccess.Write(file, change, FileBytes - change.Length);
+            OsFiles.Flush(file);
+        });
         agent.StageTo(FileBytes / 4);
         agent.StageTo(FileBytes / 2);
         test.Sleep(SlowRecall);
@@ -56,12 +68,11 @@ internal static class WindowsRecallChecks
     private static void StreamOpen(CheckContext test)
     {
         var (path, bytes) = Create(test);
-        OsFiles.Put(path + ":s", [1]);
+        OsFiles.Put(test.PathOf("f:s"), [1]);
         using var agent = new AgentFile(test, "f");
         agent.Release(bytes);
         using var unrelated = new UnrelatedCalls(test, test.Root);
-        using var file = OsFiles.Open(path, options: OpenOptions.ReadOnly);
-        var read = StartRead(agent, file, bytes, 0);
+        var read = agent.StartWaiting(0, () => Expect.Contents(path, bytes, "recalled data"));
         BackgroundCall.Promptly(
             "an open of a missing stream of the waiting file",
             () => Expect.Missing(path + ":Zone.Identifier", "open of a missing stream"));
@@ -73,15 +84,32 @@ internal static class WindowsRecallChecks
         unrelated.Verify();
     }
 
+    // A stream that was opened during the recall protects its file afterwards.
+    private static void StreamSharing(CheckContext test)
+    {
+        var (path, bytes) = Create(test);
+        OsFiles.Put(test.PathOf("f:s"), [1]);
+        using var agent = new AgentFile(test, "f");
+        agent.Release(bytes);
+        var read = agent.StartWaiting(0, () => Expect.Contents(path, bytes, "recalled data"));
+        using var stream = Expect.Opened(Win32.Open(path + ":s", Win32.Read, FileShare.Read), "open of a stream");
+        agent.StageTo(FileBytes);
+        read.Join(test.Token);
+        Expect.Fails(OsFiles.Delete(test.PathOf("f")), "delete of a file with an open stream", Win32.SharingViolation);
+    }
+
     private static void OverlappingReads(CheckContext test)
     {
         var (path, bytes) = Create(test);
         using var agent = new AgentFile(test, "f");
         agent.Release(bytes);
         using var unrelated = new UnrelatedCalls(test, test.Root);
+
+        // With the first block online, as keepFirst leaves it, opens do not wait.
+        agent.StageTo(OsFiles.BlockBytes);
         using var file = OsFiles.Open(path, options: OpenOptions.ReadOnly);
         using var other = OsFiles.Open(path, options: OpenOptions.ReadOnly);
-        var first = StartRead(agent, file, bytes, 0);
+        var first = StartRead(agent, file, bytes, OsFiles.BlockBytes);
         var second = StartRead(agent, other, bytes, LastBlock);
         QueryAttributes(path);
         agent.StageTo(FileBytes / 2);
@@ -98,9 +126,9 @@ internal static class WindowsRecallChecks
     {
         var (path, bytes) = Create(test);
         using var agent = new AgentFile(test, "f");
-        MappedReadCommand.Verify(test, path, bytes.AsSpan(0, OsFiles.BlockBytes), firstRecalls);
+        SecondProcess.VerifyMapped(test, path, bytes.AsSpan(0, OsFiles.BlockBytes), firstRecalls);
         agent.Release(bytes);
-        var read = agent.StartWaiting(0, () => MappedReadCommand.Verify(test, path, bytes));
+        var read = agent.StartWaiting(0, () => SecondProcess.VerifyMapped(test, path, bytes));
         test.Sleep(ExitDetection);
         agent.StageTo(FileBytes);
         read.Join(test.Token);
@@ -114,7 +142,8 @@ internal static class WindowsRecallChecks
     private static void QueryAttributes(string path) =>
         BackgroundCall.Promptly("an attribute query of the waiting file", () =>
         {
-            using var file = Expect.Opened(Win32.Open(path, Win32.ReadAttributes), "open of the waiting file");
+            using var file = Expect.Opened(
+                Win32.Open(path, Win32.ReadAttributes, flags: Win32.OpenItself), "open of the waiting file");
             Expect.Equal(Win32.StandardOf(file).SizeBytes, FileBytes, "size of the waiting file");
         });
 }

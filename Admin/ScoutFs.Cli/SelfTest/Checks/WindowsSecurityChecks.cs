@@ -11,6 +11,7 @@ namespace ScoutFs.Cli.SelfTest.Checks;
 [SupportedOSPlatform("windows")]
 internal static class WindowsSecurityChecks
 {
+    private const string LocalSystem = "S-1-5-18";
     private const string Administrators = "S-1-5-32-544";
     private const string Users = "S-1-5-32-545";
     private const string Guests = "S-1-5-32-546";
@@ -26,6 +27,35 @@ internal static class WindowsSecurityChecks
         new("security.inheritance", Inheritance),
         new("security.root-acl", RootAcl),
     ];
+
+    /// <summary>The checks that hold for an SMB client too, which uses the second root.</summary>
+    public static Check[] ForAnyClient => [new("security.unmapped-ids", UnmappedIds)];
+
+    // Linux uses the numbers of Network, Interactive, Authenticated Users and Users for unrelated accounts.
+    private static void UnmappedIds(CheckContext test)
+    {
+        (uint Id, string Sid)[] groups = [(2, "S-1-5-2"), (4, "S-1-5-4"), (11, "S-1-5-11"), (545, Users)];
+        foreach (var (id, _) in groups)
+        {
+            OsFiles.Put(test.PathOf($"{id}"), [1]);
+            using var agent = new AgentFile(test, $"{id}");
+
+            // The inherited entries would stay, as the file's POSIX ACL.
+            WindowsSecurity.SetDacl(test.PathOf($"{id}"), "D:P(A;;FA;;;SY)");
+            agent.SetLinuxOwner(id, id, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead);
+        }
+
+        foreach (var (id, sid) in groups)
+        {
+            var (path, what) = (test.SecondPathOf($"{id}"), $"a file of UID and GID {id} with mode 0640");
+            var descriptor = WindowsSecurity.Get(path);
+            bool isNamed = descriptor.Owner?.Value == sid
+                || WindowsSecurity.EntriesOf(descriptor).Exists(entry => entry.SecurityIdentifier.Value == sid);
+            Expect.That(!isNamed, $"{what} gives access to {sid}; that is correct only if you have mapped this ID");
+            if (WindowsSecurity.User != LocalSystem)
+                Expect.NotOpened(Win32.Open(path, Win32.ReadData), $"open of {what}", Win32.AccessDenied);
+        }
+    }
 
     private static void Descriptor(CheckContext test)
     {

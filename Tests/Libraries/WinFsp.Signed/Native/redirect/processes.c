@@ -1,4 +1,5 @@
-// When a program under "drive run" starts itself again, the new process also runs under "drive run".
+// When a program under "drive run" starts itself again, the new process also runs under "drive run". So does the copy
+// that the self-test starts under another name.
 
 #include "redirect.h"
 #include <wchar.h>
@@ -11,7 +12,7 @@ static BOOL WINAPI hook_CreateProcessW(const wchar_t *program, wchar_t *line, SE
 {
     wchar_t own[MAX_PATH], launcher[MAX_PATH], *longer = NULL;
     DWORD length = GetModuleFileNameW(NULL, own, MAX_PATH);
-    if (!program && line && _wcsnicmp(line + (*line == '"'), own, length) == 0 &&
+    if (!program && line && (_wcsnicmp(line + (*line == '"'), own, length) == 0 || wcsstr(line, L" selftest-map ")) &&
         GetEnvironmentVariableW(L"SIMULATED_WINFSP_LAUNCHER", launcher, MAX_PATH))
     {
         longer = allocate(sizeof(L"drive run ") + wcslen(line) * sizeof(wchar_t));
