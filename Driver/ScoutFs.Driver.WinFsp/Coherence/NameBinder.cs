@@ -73,7 +73,7 @@ internal sealed class NameBinder(
     {
         var name = NameOf(file);
         var peer = open.ListOf(file.Ino).FindLast(other => other != file && other.Key != default
-            && NameOf(other) == name && other.HasDataAccess && (!other.HasNoHandle || other.HasReadPages));
+            && NameOf(other) == name && other is { HasDataAccess: true, HasNoHandle: false });
         bool isTaken = open.FindHolder(name) is { } holder && holder.Ino != file.Ino;
         string path = peer?.Path ?? (isTaken ? file.Path : PathAlias.Strip(file.Path));
         if (open.KeyOf(path) == file.Key)

@@ -249,6 +249,24 @@ internal sealed class ReplacedNameTests : DriveFixture
     }
 
     [Test]
+    public async Task Readers_OfANameThatAnOldHandleKeeps_ShareLocksAndExcludeWriters([Values] bool isOldClosed)
+    {
+        const uint lockViolation = 33;
+        Write(@"X:\f", "old");
+        Write(@"X:\g", "new");
+        var old = Open(@"X:\f", share: FileShare.ReadWrite);
+        await RenameAsync("g", "f");
+        var first = Open(@"X:\f");
+        Expect(Calls.LockFile(first, 0, 1, isExclusive: true), isOldClosed ? Calls.CloseHandle(old) : Success);
+        Kernel.WaitForCloses();
+        var second = Open(@"X:\f");
+        Assert.That(Calls.LockFile(second, 0, 1, isExclusive: true), Is.EqualTo(lockViolation));
+        Assert.That(TryOpen(@"X:\f", out _, ReadWrite), Is.EqualTo(SharingViolation));
+        Expect(Calls.CloseHandle(first), Calls.CloseHandle(second), isOldClosed ? Success : Calls.CloseHandle(old));
+        Assert.That(Read(Open(@"X:\f", ReadWrite)), Is.EqualTo("new"));
+    }
+
+    [Test]
     public async Task Create_WhileAnOldHandleDeniesDeletion_FailsAndLeavesNoFile()
     {
         Write(@"X:\f", "old");
