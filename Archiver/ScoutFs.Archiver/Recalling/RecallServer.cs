@@ -463,6 +463,8 @@ internal sealed class RecallServer : IDisposable
         {
             // A restore takes hours, so free the slot for other recalls. Waiters are listed again every minute.
             _report.Warn($"Processes wait for inode {ino}: {exception.Message} Its restore was requested.");
+            if (!_hasColdCopies)
+                await _volume.ExtendWaitsAsync(ColdTimeout, cancellationToken);
             _hasColdCopies = true;
             await ExplainAsync(
                 ino, "The copy is being restored from cold storage, which can take hours.", cancellationToken);

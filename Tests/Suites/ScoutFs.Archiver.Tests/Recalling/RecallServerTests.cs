@@ -61,6 +61,7 @@ internal sealed class RecallServerTests
         archive.Store.Opening = _ => throw new StoreException("Cold.") { IsCold = true };
         await ServeAsync(archive, () => !archive.Volume.Explained.IsEmpty);
         Assert.That(archive.Volume.Explained.First().Reason, Does.Contain("restored from cold storage"));
+        Assert.That(archive.Volume.WaitTimeout, Is.EqualTo(TimeSpan.FromHours(16)));
         Assert.That(archive.Volume.FailedWaits, Is.Empty);
     }
 

@@ -762,7 +762,10 @@ internal sealed class SimulatedVolume : IArchiveVolume
         return Task.CompletedTask;
     }
 
-    public Task ExtendWaitsAsync(TimeSpan timeout, CancellationToken cancellationToken) => Task.CompletedTask;
+    public TimeSpan WaitTimeout { get; private set; }
+
+    public Task ExtendWaitsAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
+        Task.FromResult(WaitTimeout = timeout);
 
     public Task FailWaitingAsync(ulong ino, int errno, CancellationToken cancellationToken)
     {
