@@ -61,6 +61,13 @@ internal sealed class OpenGate(
             return new(NtStatus.FileIsOffline);
         }
 
+        // Nobody can ask such a handle for its path, and scanners make these opens in quick succession.
+        if (request.IsQuery && file.MayBeMainOfStream && IsOffline(file)
+            && open.HasOther(file, static (other, own) => other.Key == own.Key && other.HasDataAccess))
+        {
+            return new(NtStatus.RetryByAlias);
+        }
+
         bool isPrompt = file.Stream is not null || request.Trips > 1 || (request.IsQuery && !policy.HasLongWaits);
         var pause = isPrompt ? TimeSpan.Zero : OpenPause;
         return TryAdmit(file, pause) ? new(NtStatus.Success)
@@ -132,6 +139,14 @@ internal sealed class OpenGate(
 
         if (!IsOffline(file))
             return true;
+
+        // The first read would overtake a query that is in progress.
+        if (pause > TimeSpan.Zero && file.HasDataAccess && !open.HasStreams(file.Ino)
+            && open.HasOther(file, static (other, _) => other.MayBeMainOfStream))
+        {
+            return false;
+        }
+
         lock (_mutex)
         {
             bool isIdle = IsIdle(file, pause);

@@ -38,10 +38,7 @@ internal static class WindowsWaitChecks
     {
         test.RequireDisruption("can block the drive for some seconds");
         using var files = new OfflineFiles(test, count: 12, FileBytes);
-        string? limit = files.All[0].Agent.WaitsInOpen
-            ? null
-            : "an open at the instant at which a read begins to wait blocks the drive until the recall ends";
-        using var unrelated = new UnrelatedCalls(test, test.Root, limit);
+        using var unrelated = new UnrelatedCalls(test, test.Root);
         var reads = new List<BackgroundCall>();
         var starts = new BackgroundCall(() => files.All.ForEach(file =>
         {
