@@ -34,17 +34,8 @@ internal sealed class BackgroundCall
     public static TimeSpan PromptLimit { get; } = TimeSpan.FromSeconds(2);
 
     /// <summary>Makes calls, and fails the check as soon as they exceed <see cref="PromptLimit"/>.</summary>
-    /// <param name="what">Names the calls.</param>
-    /// <param name="work">Makes them.</param>
-    /// <param name="limit">A documented limit to report instead of that failure.</param>
-    public static void Promptly(string what, Action work, string? limit = null)
-    {
-        if (new BackgroundCall(work).TryJoin(PromptLimit))
-            return;
-        throw limit is null
-            ? CheckStoppedException.Fail($"{what} took more than {PromptLimit.TotalSeconds} s")
-            : CheckStoppedException.Limit(limit);
-    }
+    public static void Promptly(string what, Action work) => Expect.That(
+        new BackgroundCall(work).TryJoin(PromptLimit), $"{what} took more than {PromptLimit.TotalSeconds} s");
 
     /// <summary>Waits for the calls, and rethrows their failure.</summary>
     /// <returns>False if they are still running.</returns>

@@ -16,8 +16,7 @@ internal sealed class UnrelatedCalls : IDisposable
     /// <summary>Creates the two files in a directory, and starts the calls.</summary>
     /// <param name="test">The check.</param>
     /// <param name="directory">Where the files are.</param>
-    /// <param name="limit">The documented limit that explains a slow open; null: that fails the check.</param>
-    public UnrelatedCalls(CheckContext test, string directory, string? limit = null)
+    public UnrelatedCalls(CheckContext test, string directory)
     {
         _test = test;
         string opened = Path.Join(directory, "opened");
@@ -30,7 +29,7 @@ internal sealed class UnrelatedCalls : IDisposable
             (from, to) = (to, from);
         });
         _opens = Repeat(() =>
-            BackgroundCall.Promptly("an open of an unrelated file", () => OsFiles.Open(opened).Dispose(), limit));
+            BackgroundCall.Promptly("an open of an unrelated file", () => OsFiles.Open(opened).Dispose()));
     }
 
     /// <summary>Stops the calls, and fails the check if one has failed or an open was slow.</summary>
