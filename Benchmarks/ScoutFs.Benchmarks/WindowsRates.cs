@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Diagnostics;
 using System.Globalization;
 using System.Linq;
+using System.Reflection;
 using System.Runtime.InteropServices;
 using System.Threading;
 using System.Threading.Tasks;
@@ -87,13 +88,27 @@ internal static class WindowsRates
             var node = await TestNode.StartAsync(meta, data);
             _ = await node.Fs.SetAttributesAsync(
                 FormatConstants.RootIno, new AttributeChanges { Permissions = 0x1ff }, None);
-            var mount = await WinFspMount.StartAsync(
-                node.Fs, new WinFspOptions { MountPoint = "X:" }, NullLogger.Instance, None);
-            _calls = new NtCalls(mount.Host);
-            work(mount.Host.FileSystem());
+            var (mount, host) = await MountAsync(node);
+            _calls = new NtCalls(host);
+            work(host.FileSystem());
             await mount.DisposeAsync();
             await node.UnmountAsync();
         }
+    }
+
+    // BuildComparison runs this program with the assemblies of earlier builds, whose types are in other namespaces.
+    private static async Task<(IAsyncDisposable Mount, FileSystemHost Host)> MountAsync(TestNode node)
+    {
+        var start = Assembly.Load("ScoutFs.Driver.WinFsp").GetExportedTypes()
+            .Single(static type => type.Name == nameof(WinFspMount)).GetMethod(nameof(WinFspMount.StartAsync))!;
+        object options = Activator.CreateInstance(start.GetParameters()[1].ParameterType)!;
+        options.GetType().GetProperty(nameof(WinFspOptions.MountPoint))!.SetValue(options, "X:");
+        var starting = (Task)start.Invoke(null, [node.Fs, options, NullLogger.Instance, None])!;
+        await starting;
+        object mount = starting.GetType().GetProperty("Result")!.GetValue(starting)!;
+        var host = mount.GetType().GetProperty(
+            nameof(WinFspMount.Host), BindingFlags.Instance | BindingFlags.NonPublic);
+        return ((IAsyncDisposable)mount, (FileSystemHost)host!.GetValue(mount)!);
     }
 
     private static string FolderOf(string parent, int number) =>
