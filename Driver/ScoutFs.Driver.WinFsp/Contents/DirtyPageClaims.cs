@@ -21,13 +21,7 @@ internal sealed class DirtyPageClaims(IShareModes? shares, OpenFiles open, TimeP
     private readonly HashSet<ulong> _claimed = [];
 
     /// <summary>Whether an open needs <see cref="ClaimAsync"/>.</summary>
-    public bool IsMissing(OpenFile file)
-    {
-        if (shares is null || !file.MayHaveDirtyPages)
-            return false;
-        lock (_mutex)
-            return !_claimed.Contains(file.Ino);
-    }
+    public bool IsMissing(OpenFile file) => shares is not null && file.MayHaveDirtyPages && !IsClaimed(file.Ino);
 
     /// <summary>Claims the file of an open. Waits for a release in progress.</summary>
     public async ValueTask<NtStatus> ClaimAsync(OpenFile file, CancellationToken cancellationToken)
@@ -52,6 +46,12 @@ internal sealed class DirtyPageClaims(IShareModes? shares, OpenFiles open, TimeP
             if (!open.HasOther(file, static (other, _) => other.MayHaveDirtyPages) && _claimed.Remove(file.Ino))
                 shares.Release(ClaimOf(file.Ino));
         }
+    }
+
+    private bool IsClaimed(ulong ino)
+    {
+        lock (_mutex)
+            return _claimed.Contains(ino);
     }
 
     private static ShareClaim ClaimOf(ulong ino) => new(new ShareKey(ino, ShareKey.DirtyPages), ShareBits.Writes);

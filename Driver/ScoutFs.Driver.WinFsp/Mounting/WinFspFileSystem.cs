@@ -286,7 +286,8 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         if (_operations.Dirty.IsMissing(file)
             && call.Finish(_operations.Dirty.ClaimAsync(file, call.Token)) is var refusal and not NtStatus.Success)
         {
-            return ToStatus(new NtResult<FileStat>(refusal), out FileInfo);
+            FileInfo = default;
+            return (int)refusal;
         }
 
         return ToStatus(call.Finish(_operations.Stats.GetStatAsync(file, call.Token)), out FileInfo);
@@ -550,26 +551,32 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     }
 
     private int ToStatus(
-        in OpenRequest request, NtResult<OpenedFile> opened, out object? fileDesc, out FileInfo info, out string? name)
+        in OpenRequest request, in NtResult<OpenedFile> result, out object? file, out FileInfo info, out string? name)
     {
-        string path = request.Path;
-        if (opened.Status == NtStatus.Success && opened.Value.File.MayBeForAdministration)
-            opened.Value.File.IsOfAdministrator = IsAdministrator();
-        if (opened.Status == NtStatus.RetryByAlias)
-            opened = OpenedFile.RetryAt(PathAlias.Of(path));
-        if (opened.Status == NtStatus.Retry)
-            OpenReparse.Request(path, opened.Value.Path ?? path);
-        if (opened.Status == NtStatus.Park)
-        {
-            WaitVolume!.Park(ResultAsync<string>(new(_operations.Parked.WaitAsync(request))).AsTask());
-            opened = NtStatus.Retry;
-        }
-
-        if (opened.Value.IsUncached)
+        var opened = result.Value;
+        (file, name) = (opened.File, opened.Path);
+        info = InfoOf(opened.Stat);
+        if (result.Status != NtStatus.Success)
+            return (int)Redirect(request, result.Status, name);
+        if (opened.File.MayBeForAdministration)
+            opened.File.IsOfAdministrator = IsAdministrator();
+        if (opened.IsUncached)
             DisableCache();
-        fileDesc = opened.Value.File;
-        name = opened.Value.Path;
-        return ToStatus(new NtResult<FileStat>(Final(opened.Status), opened.Value.Stat), out info);
+        return STATUS_SUCCESS;
+    }
+
+    // Has Windows send an open again, if its status asks for that.
+    private NtStatus Redirect(in OpenRequest request, NtStatus status, string? target)
+    {
+        if (status == NtStatus.Park)
+            WaitVolume!.Park(ResultAsync<string>(new(_operations.Parked.WaitAsync(request))).AsTask());
+        else if (status == NtStatus.RetryByAlias)
+            OpenReparse.Request(request.Path, PathAlias.Of(request.Path));
+        else if (status == NtStatus.Retry)
+            OpenReparse.Request(request.Path, target ?? request.Path);
+        else
+            return Final(status);
+        return NtStatus.Retry;
     }
 
     // WinFsp treats every non-error status as success, and normally resolves links during its own lookup. But
@@ -584,7 +591,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         return (int)Final(answer.Status);
     }
 
-    private static int ToStatus(NtResult<FileStat> answer, out FileInfo info)
+    private static int ToStatus(in NtResult<FileStat> answer, out FileInfo info)
     {
         info = InfoOf(answer.Value);
         return (int)answer.Status;
