@@ -103,7 +103,7 @@ internal sealed class ParkedOpens(
         var requester = policy.FindRequester(file) ?? new([file.ProcessId], FastRecall);
         ulong? needed = before.OfflineBlocks == 0UL ? null : await FindNeededAsync(file, request, waiters.Ending);
         var error = await RecallAsync(needed ?? 0, needed is null ? 0UL : 1);
-        if (error != FsError.None || !Recalls(file, request))
+        if (error != FsError.None || before.OfflineBlocks == 0UL || !Recalls(file, request))
             return error;
 
         // A file that does not fit is recalled as it is read.

@@ -170,7 +170,6 @@ internal sealed class OpenGate(
         OpenFile file, OpenRequest request, TimeSpan pause, CancellationToken cancellationToken)
     {
         var (key, start, waited) = (file.Key, time.GetTimestamp(), TimeSpan.Zero);
-        using var wait = monitor.BeginWait(holdsLock: true);
         for (; !TryAdmit(file, waited < MaxOpenDelay ? pause : TimeSpan.Zero); waited = time.GetElapsedTime(start))
         {
             // DispatcherWaits makes the open give way to renames, as long as Windows sends it again.

@@ -19,9 +19,6 @@ internal sealed class PendingRequests(TimeProvider time)
     // Read without the lock, because it is usually zero.
     private volatile int _count;
 
-    /// <summary>The number of requests.</summary>
-    public int Count => _count;
-
     /// <summary>Registers a request; false after <c>CloseAsync</c>.</summary>
     public bool TryBegin(ulong ino)
     {
