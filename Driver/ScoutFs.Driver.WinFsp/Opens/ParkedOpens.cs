@@ -53,7 +53,7 @@ internal sealed class ParkedOpens(
     /// <returns>The path at which Windows must send it again; FileIsOffline; the error of the recall.</returns>
     public async Task<NtResult<string>> WaitAsync(OpenRequest request)
     {
-        var found = await paths.FollowAsync(request.Path, new byte[NameLookup.BufferBytes], false, waiters.Ending);
+        var found = await FindAsync(request.Path);
         if (found.Ancestors is not null
             && await binder.CheckRootsAsync(request, found, waiters.Ending) == NtStatus.SharingViolation)
         {
@@ -73,10 +73,17 @@ internal sealed class ParkedOpens(
         var path = error is FsError.None or FsError.NotFound or FsError.Stale
             ? await findPath(waiters.Ending)
             : StatusMap.Of(error);
-        if (path.Status == NtStatus.Success)
-            gate.Resent.Add(path.Value, request.ProcessId, request.Trips + 1UL);
+        if (path.Status != NtStatus.Success)
+            return path;
+
+        // The open of another file that has taken the name is a new one.
+        bool isSame = (await FindAsync(path.Value)).Ino == found.Ino;
+        gate.Resent.Add(path.Value, request.ProcessId, isSame ? request.Trips + 1UL : 0);
         return path;
     }
+
+    private ValueTask<FoundPath> FindAsync(string path) =>
+        paths.FollowAsync(path, new byte[NameLookup.BufferBytes], false, waiters.Ending);
 
     // A write needs all data, and a rename through any handle would block the drive behind a waiting read.
     private bool NeedsAll(OpenFile file) => file.MayWriteData
@@ -84,8 +91,10 @@ internal sealed class ParkedOpens(
 
     private bool Recalls(OpenFile file, OpenRequest request) => request.Overwrites
         ? gate.CausesWriteback(file, request) && policy.FindRequester(file) is not null
-        : file.HasDataAccess && !request.WantsMaximum && PathParts.StreamOf(request.Path).IsEmpty
-            && policy.WaitsLong(file);
+        : WantsData(file, request) && policy.WaitsLong(file);
+
+    private static bool WantsData(OpenFile file, OpenRequest request) => file.HasDataAccess
+        && request is { Overwrites: false, WantsMaximum: false } && PathParts.StreamOf(request.Path).IsEmpty;
 
     private async Task<FsError> RecallWhileLinkedAsync(ulong ino, ulong offset, ulong length, CancellationToken end)
     {
@@ -100,9 +109,16 @@ internal sealed class ParkedOpens(
     private async Task<FsError> WaitAsync(OpenFile file, OpenRequest request, InodeItem before)
     {
         long start = time.GetTimestamp();
-        var requester = policy.FindRequester(file) ?? new([file.ProcessId], FastRecall);
-        ulong? needed = before.OfflineBlocks == 0UL ? null : await FindNeededAsync(file, request, waiters.Ending);
-        var error = await RecallAsync(needed ?? 0, needed is null ? 0UL : 1);
+        var allowed = policy.FindRequester(file);
+        var requester = allowed ?? new([file.ProcessId], FastRecall);
+        var first = new NeededRange(0, 0);
+        if (before.OfflineBlocks != 0UL && await FindNeededAsync(file, request, waiters.Ending) is { } needed)
+            first = new(needed, 1);
+        else if (before.OfflineBlocks != 0UL && allowed is not null && WantsData(file, request))
+            first = waiters.FindLocker(file.Ino)?.Range ?? first;
+
+        // Behind a read it waits for the same data, so that it is listed, and does not start again if that read fails.
+        var error = await RecallAsync(first.Offset, first.Length ?? before.Size);
         if (error != FsError.None || before.OfflineBlocks == 0UL || !Recalls(file, request))
             return error;
 
@@ -125,7 +141,7 @@ internal sealed class ParkedOpens(
             file, requester with { IsParked = true }, new(offset, length), async end =>
             {
                 var result = length == 0 ? FsError.None : await RecallWhileLinkedAsync(file.Ino, offset, length, end);
-                while (result == FsError.None && waiters.AgeOf(file.Ino) is not null && !end.IsCancellationRequested)
+                while (result == FsError.None && waiters.FindLocker(file.Ino) is { } && !end.IsCancellationRequested)
                     await unanswered.WaitForProgressAsync(file.Ino, PollPeriod, end);
                 return (end.IsCancellationRequested ? FsError.Cancelled : result, 0);
             })).Error;

@@ -46,7 +46,7 @@ internal sealed class OpenGate(
     public Func<ulong, bool> TryPoll { get; set; } = static _ => false;
 
     /// <summary>Whether no request of the file waits long, or is about to.</summary>
-    public bool IsOpen(ulong ino) => recalls.AgeOf(ino) is null && (!unanswered.IsStalled(ino, TimeSpan.MinValue)
+    public bool IsOpen(ulong ino) => recalls.FindLocker(ino) is null && (!unanswered.IsStalled(ino, TimeSpan.MinValue)
         || !(unanswered.IsStalled(ino, DiskTimeout)
             || (fs.TryGetAttributes(ino, out var item) && item.OfflineBlocks != 0UL)));
 
@@ -174,9 +174,9 @@ internal sealed class OpenGate(
         {
             // DispatcherWaits makes the open give way to renames, as long as Windows sends it again.
             bool yields = request.MayRetry && monitor.CanYield(request.Path);
-            var age = recalls.AgeOf(file.Ino);
-            bool isLate = yields ? waited >= UserTimeout : waited >= KernelTimeout || age >= KernelTimeout;
-            if (age is not null && (request.MayPark || isLate))
+            long? since = recalls.FindLocker(file.Ino)?.Since;
+            var age = time.GetElapsedTime(Math.Min(start, since ?? start));
+            if (since is not null && (request.MayPark || (yields ? waited >= UserTimeout : age >= KernelTimeout)))
                 return request.MayPark ? NtStatus.Park : NtStatus.FileIsOffline;
             if (cancellationToken.IsCancellationRequested)
                 return NtStatus.Cancelled;

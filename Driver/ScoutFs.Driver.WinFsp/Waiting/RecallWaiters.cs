@@ -70,11 +70,9 @@ internal sealed class RecallWaiters : IDisposable
     /// <summary>The waiting requests.</summary>
     public IEnumerable<Request> All => _requests.SelectMany(static pair => pair.Value);
 
-    /// <summary>How long a waiting request has held the driver's lock of a file; null: none does.</summary>
-    public TimeSpan? AgeOf(ulong ino) =>
-        Array.Find(_requests.GetValueOrDefault(ino, []), static one => !one.Requester.IsParked) is { } oldest
-            ? _time.GetElapsedTime(oldest.Since)
-            : null;
+    /// <summary>The oldest waiting request that holds the driver's lock of a file; null if there is none.</summary>
+    public Request? FindLocker(ulong ino) =>
+        Array.Find(_requests.GetValueOrDefault(ino, []), static one => !one.Requester.IsParked);
 
     /// <summary>Runs a step that may wait for a recall, and that returns Cancelled when its token says so.</summary>
     /// <returns>Its result; Offline on timeout; Cancelled if the process has exited; Isolated during unmount.</returns>
