@@ -319,12 +319,18 @@ internal sealed class TwoDriveTests
     }
 
     [Test]
-    public async Task Watcher_AfterAnEviction_IsToldThatTheNameExistsAsync()
+    public async Task Watcher_AfterAnEviction_IsToldThatTheNameExistsAsync([Values(0, 1000)] int delayMs)
     {
+        // Otherwise the handle could follow its file before the watcher exists.
+        var changes = _cluster.Drives[1].Mount.RemoteChanges!;
+        var follow = changes.Moved;
+        changes.Moved = static (_, _) => default;
         var old = Open(Q, "f", Rights.AllRead);
         Expect(P.MoveFileEx(At("f"), At("g")));
         Write(P, "f", 0, "new");
+        await Task.Delay(delayMs);
         var (directory, watch) = Watch();
+        changes.Moved = follow;
         Assert.That(Read(Q, "f", 0, 3), Is.EqualTo("new"));
         await HearAsync(watch, NotifyAction.Added, "f");
         Expect(Q.CloseHandle(old), Q.CloseHandle(directory));
