@@ -1,5 +1,7 @@
+using System;
 using System.Collections.Generic;
 using System.Collections.Immutable;
+using System.Globalization;
 using System.Linq;
 using System.Text;
 using ScoutFs.Platform.Text;
@@ -54,19 +56,20 @@ public sealed record IdSettings(ImmutableArray<IdMapEntry> Table, IdSource Sourc
         if (source is not null && !IdSource.TryParse(source, out wanted, out string refusal))
             throw Refusal(refusal);
         var old = Read(stored, wanted);
-        if (forgotten.Except(old.Table.Select(static entry => entry.Sid)).FirstOrDefault() is { } unknown)
+        var table = old.Table;
+        foreach (string sid in forgotten)
         {
-            throw new VolumeException(
-                FsError.NotFound, $"{unknown} has no explicit mapping on this volume. Omit --forget.");
+            if (!old.Table.Any(entry => IsSame(entry.Sid, sid)))
+            {
+                throw new VolumeException(
+                    FsError.NotFound, $"{sid} has no explicit mapping on this volume. Omit --forget.");
+            }
+
+            table = table.RemoveAll(entry => IsSame(entry.Sid, sid));
         }
 
-        var lines = IdList.ToText(old.Table.Where(entry => !forgotten.Contains(entry.Sid))).Split('\n')
-            .Union(users.Select(static pair => $"user {pair.Replace('=', ' ')}"))
-            .Union(groups.Select(static pair => $"group {pair.Replace('=', ' ')}"));
-        if (!IdList.TryParse(string.Join('\n', lines), out var table, out string fault))
-            throw Refusal(fault);
-        if (table.Except(old.Table).Any(static entry => entry.Id == uint.MaxValue))
-            throw Refusal($"{uint.MaxValue} is not a valid ID on Linux. Specify a lower one.");
+        foreach (var added in users.Select(pair => Parse(pair, false)).Concat(groups.Select(pair => Parse(pair, true))))
+            table = Add(table, added);
         byte[] value = Encoding.UTF8.GetBytes(IdList.ToText(table));
         if (value.Length > FormatConstants.MaxXattrValueBytes)
             throw Refusal("The table of IDs is full. Map the domain with the source sssd, rid or directory instead.");
@@ -77,6 +80,41 @@ public sealed record IdSettings(ImmutableArray<IdMapEntry> Table, IdSource Sourc
             changes.Add(new(SettingNames.IdSource, Encoding.UTF8.GetBytes(source)));
         return (old with { Table = table }, changes);
     }
+
+    private static IdMapEntry Parse(string pair, bool isGroup)
+    {
+        if (pair.Split(['=', ' '], StringSplitOptions.RemoveEmptyEntries) is not [var text, var number]
+            || !Sid.TryParse(text, out byte[] sid)
+            || !uint.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out uint id))
+        {
+            throw Refusal(
+                $"\"{pair}\" is not SID={(isGroup ? "GID" : "UID")}, such as S-1-5-21-1-2-3-1104=1000. "
+                + "\"whoami /all\" prints SIDs.");
+        }
+
+        if (Sid.AuthorityOf(sid) == 5 && Sid.NumberOf(sid, 0) == 21 && !Sid.IsAccount(sid))
+            throw Refusal($"{text} is not the SID of an account, which has four numbers after S-1-5-21.");
+        return id == uint.MaxValue
+            ? throw Refusal($"{id} is not a valid ID on Linux. Specify a lower one.")
+            : new IdMapEntry(Sid.ToText(sid), id, isGroup);
+    }
+
+    private static ImmutableArray<IdMapEntry> Add(ImmutableArray<IdMapEntry> table, IdMapEntry added)
+    {
+        var rivals = table.RemoveAll(
+            entry => entry.IsGroup != added.IsGroup || (entry.Id != added.Id && !IsSame(entry.Sid, added.Sid)));
+        if (rivals.Any(entry => entry.Id == added.Id && IsSame(entry.Sid, added.Sid)))
+            return table;
+        return rivals is [var rival, ..]
+            ? throw Refusal(
+                $"{added.Sid}={added.Id} repeats the SID or the ID of another {(added.IsGroup ? "group" : "user")}, "
+                + $"{rival.Sid}={rival.Id}. To replace that entry, add \"--forget {rival.Sid}\".")
+            : table.Add(added);
+    }
+
+    // Stored tables may have several spellings of one SID.
+    private static bool IsSame(string stored, string given) =>
+        Sid.TryParse(given, out byte[] sid) && sid.AsSpan().SequenceEqual(Sid.Parse(stored));
 
     private static string TextOf(StoredSettings stored, string name) =>
         Encoding.UTF8.GetString(stored.Find(name)?.Value ?? []).TrimEnd('\n');

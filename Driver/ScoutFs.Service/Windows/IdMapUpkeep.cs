@@ -37,7 +37,7 @@ internal sealed class IdMapUpkeep(
     private readonly AsyncMutex _applying = new();
     private readonly AsyncMutex _reading = new();
 
-    private (StoredSettings Stored, IdSettings Settings, DirectoryIds Directory)? _applied;
+    private (StoredSettings? Stored, IdSettings Settings, DirectoryIds Directory)? _applied;
 
     // Null while the volume does not use the directory.
     private volatile DirectoryRead? _read;
@@ -50,10 +50,18 @@ internal sealed class IdMapUpkeep(
 
     /// <summary>Applies the stored settings. The next poll reads the directory again.</summary>
     /// <exception cref="NodeException">They are invalid, or need a directory that this node has never read.</exception>
-    public Task ReloadAsync(CancellationToken cancellationToken)
+    public async Task ReloadAsync(CancellationToken cancellationToken)
     {
         _isReadWanted = true;
-        return ApplyAsync(cancellationToken);
+        try
+        {
+            await ApplyAsync(cancellationToken);
+        }
+        catch (NodeException exception) when (_applied is not null)
+        {
+            log.IdsNotRefreshed(_fault = exception.Message);
+            throw;
+        }
     }
 
     /// <summary>Polls until the volume is unmounted.</summary>
@@ -106,18 +114,25 @@ internal sealed class IdMapUpkeep(
                 },
                 cancellationToken);
             var old = _applied?.Settings;
-            var settings = _applied?.Stored.IsSameAs(stored) == true ? old! : IdSettings.Read(stored);
+            var settings = _applied?.Stored?.IsSameAs(stored) == true ? old! : IdSettings.Read(stored);
             if (!settings.Source.UsesDirectory)
                 _read = null;
-            if ((settings.Source.UsesDirectory ? _read?.Ids : DirectoryIds.None) is not { } directory)
+            var directory = settings.Source.UsesDirectory ? _read?.Ids : DirectoryIds.None;
+            if (directory is null && old is null)
                 return false;
+
+            // Until the directory has been read, the new table applies with the previous source.
+            bool isComplete = directory is not null;
+            if (!isComplete)
+                settings = settings with { Source = old!.Source };
+            directory ??= _applied!.Value.Directory;
             bool isChanged = old?.Source.Text != settings.Source.Text || !old.Table.SequenceEqual(settings.Table);
             if (isChanged || _applied?.Directory != directory)
                 ids.Set(settings, directory);
             if (isChanged && old is not null)
                 log.IdMapApplied(settings.Table.Length, settings.Source.Text);
-            _applied = (stored, settings, directory);
-            return true;
+            _applied = (isComplete ? stored : null, settings, directory);
+            return isComplete;
         }
         catch (VolumeException exception)
         {
@@ -142,7 +157,8 @@ internal sealed class IdMapUpkeep(
         catch (WinFspException exception)
         {
             // Computed IDs instead would give new files the wrong owners.
-            var directory = _read?.Ids ?? lastKnown.Load() ?? throw new NodeException(exception.Message);
+            var directory = _read?.Ids ?? lastKnown.Load() ?? throw new NodeException(
+                $"{exception.Message} Until then this host cannot mount the volume, because it has never read them.");
             if (_read?.Fault != exception.Message)
                 log.IdsNotRefreshed(exception.Message);
             _read = new(directory, time.GetTimestamp(), exception.Message);

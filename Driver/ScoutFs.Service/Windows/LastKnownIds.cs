@@ -42,13 +42,16 @@ internal sealed class LastKnownIds(Func<string> path, ILogger log)
         try
         {
             file = path();
-            using (var handle = File.OpenHandle(file + ".new", FileMode.Create, FileAccess.Write))
+
+            // All mounts of a host share the file.
+            string next = $"{file}.{Environment.ProcessId}.new";
+            using (var handle = File.OpenHandle(next, FileMode.Create, FileAccess.Write))
             {
                 RandomAccess.Write(handle, Encoding.ASCII.GetBytes($"{IdList.ToText(ids.Entries)}{domains}end\n"), 0);
                 DurableFiles.Flush(handle);
             }
 
-            DurableFiles.Rename(file + ".new", file);
+            DurableFiles.Rename(next, file);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

@@ -79,8 +79,7 @@ internal sealed class WinFspFrontEnd : IFrontEnd
     {
         string? domain = HostDomain.FindSid();
         var ids = new CurrentIdMap(domain);
-        var lastKnown = new LastKnownIds(
-            () => Path.Combine(StateDirectory.Prepare("ids"), $"{domain}-{plan.Name}.txt"), log);
+        var lastKnown = new LastKnownIds(() => Path.Combine(StateDirectory.Prepare("ids"), $"{domain}.txt"), log);
         var upkeep = new IdMapUpkeep(
             fs, ids, static token => DomainDirectory.ReadAsync(null, token), lastKnown, TimeProvider.System, log);
         await upkeep.ReloadAsync(cancellationToken);

@@ -36,8 +36,10 @@ internal sealed class VolumeWindowsTests
         Assert.That(stat.Expect(0).Output, Does.Contain("user.scoutfs.label").And.Contain("Films"));
     }
 
-    [TestCase("--user", "somebody=1000", "Invalid argument (22)", "is not \"user SID ID\"")]
-    [TestCase("--user", User, "Invalid argument (22)", "is not \"user SID ID\"")]
+    [TestCase("--user", "somebody=1000", "Invalid argument (22)", "is not SID=UID")]
+    [TestCase("--user", User, "Invalid argument (22)", "is not SID=UID")]
+    [TestCase("--user", "s-1-5-21-1-2-3-01104=1001", "Invalid argument (22)", "--forget " + User)]
+    [TestCase("--user", "S-1-5-21-1-2-3=1001", "Invalid argument (22)", "is not the SID of an account")]
     [TestCase("--user", "S-1-5-21-1-2-3-9=1000", "Invalid argument (22)", "the ID of another user")]
     [TestCase("--forget", "S-1-5-21-1-2-3-9", "No such file or directory (2)", "has no explicit mapping")]
     public async Task Settings_ThatAreNone_ChangeNothing(string option, string value, string error, string reason)

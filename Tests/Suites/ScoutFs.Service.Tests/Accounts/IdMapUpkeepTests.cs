@@ -118,6 +118,33 @@ internal sealed class IdMapUpkeepTests
     }
 
     [Test]
+    public async Task Forget_WhileTheDirectoryWasNeverRead_EndsTheAccessAsync()
+    {
+        var drive = await MountAsync();
+        _ = await drive.Fs.CreateAsync(
+            Root, "linux"u8.ToArray(), 0x8180, 0, default, new Creator(1000, 4, drive.Fs.Now), default);
+        _ = await drive.ChangeAsync(new() { Users = { Alice + "=1000" } });
+        _directory = null;
+        _ = await Assert.ThrowsAsync<NodeException>(() => drive.ChangeAsync(new() { Source = "directory" }));
+        Assert.That(drive.Status, Does.Contain("It is down."));
+        Assert.That(drive.MayOpen("linux"), Is.True);
+
+        _ = await Assert.ThrowsAsync<NodeException>(() => drive.ChangeAsync(new() { Forget = { Alice } }));
+
+        Assert.That(drive.MayOpen("linux"), Is.False);
+    }
+
+    [Test]
+    public async Task Forget_OfAnAccountThatIsStoredInSeveralSpellings_RemovesAllAsync()
+    {
+        var drive = await MountAsync();
+        byte[] table = Encoding.ASCII.GetBytes($"user {Alice} 1000\nuser s{Alice[1..]} 1001\nuser {Domain}-01104 7\n");
+        _ = await drive.Fs.Settings.SetAsync(SettingNames.IdMap, table, default);
+
+        Assert.That((await drive.ChangeAsync(new() { Forget = { Alice } })).Accounts, Is.Empty);
+    }
+
+    [Test]
     public async Task Setting_OfALaterRelease_IsReportedAndCanBeReplacedAsync()
     {
         var drive = await MountAsync();
@@ -154,7 +181,7 @@ internal sealed class IdMapUpkeepTests
         await UseDirectoryAndShutDownAsync();
         await File.WriteAllTextAsync(Path.Combine(_folder.FullName, "0.txt"), text);
         var failure = await Assert.ThrowsAsync<NodeException>(() => MountAsync());
-        Assert.That(failure!.Message, Is.EqualTo("It is down."));
+        Assert.That(failure!.Message, Does.StartWith("It is down.").And.Contain("cannot mount"));
     }
 
     private static DirectoryIds DirectoryWith(uint uid) =>
