@@ -123,6 +123,12 @@ public sealed class NodeAdminClient : IDisposable
         AdminChannel.WaitTimeout,
         cancellationToken);
 
+    /// <summary>Gives a mount option its value from the mount again; an older node empties it.</summary>
+    public Task ResetOptionAsync(string name, CancellationToken cancellationToken) => _channel.CallAsync(
+        options => _calls.SetOptionAsync(new OptionRequest { Name = name, IsReset = true }, options),
+        AdminChannel.WaitTimeout,
+        cancellationToken);
+
     /// <summary>Confirms that a mount of another node can never write again.</summary>
     /// <exception cref="NodeAdminException">FailedPrecondition, with the reason.</exception>
     public Task ConfirmFenceAsync(ulong rid, CancellationToken cancellationToken) => _channel.CallAsync(

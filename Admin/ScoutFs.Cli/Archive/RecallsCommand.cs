@@ -52,7 +52,10 @@ internal static class RecallsCommand
             Description = "Disable recalls for these process names. Their reads of offline data fail immediately.",
         };
         var off = new Option<bool>("--off") { Description = "Disable recalls for all processes." };
-        var on = new Option<bool>("--on") { Description = "Enable recalls for all processes." };
+        var on = new Option<bool>("--on")
+        {
+            Description = "Enable recalls for all processes, except those of the mount option never_recall.",
+        };
         var json = CliJson.Option("Print a JSON array.");
         var command = new CliCommand(
             "recalls", "Lists processes that are waiting for offline data, and requests, fails or disables recalls.")
@@ -105,11 +108,11 @@ internal static class RecallsCommand
                 if (parse.GetValue(ask))
                     return await AskAsync(node.Archive, inside, parse.GetValue(wait), cancellationToken);
                 if (parse.GetValue(never) is { } programs)
-                    return await SetAsync(node, ("never_recall", programs));
-                if (parse.GetValue(off))
-                    return await SetAsync(node, ("recall", "0"));
+                    return await SetAsync(node, "never_recall", programs);
                 if (parse.GetValue(on))
-                    return await SetAsync(node, ("recall", "1"), ("never_recall", ""));
+                    await node.ResetOptionAsync("never_recall", CancellationToken.None);
+                if (parse.GetValue(on) || parse.GetValue(off))
+                    return await SetAsync(node, "recall", parse.GetValue(on) ? "1" : "0");
                 return parse.GetValue(fail) is { } error
                     ? await FailAsync(node.Archive, console, inside, NumberOf(error), cancellationToken)
                     : await ListAsync(node, console, parse.GetValue(json), cancellationToken);
@@ -117,10 +120,9 @@ internal static class RecallsCommand
         });
         return command;
 
-        async Task<int> SetAsync(NodeAdminClient node, params (string Name, string Value)[] options)
+        static async Task<int> SetAsync(NodeAdminClient node, string name, string value)
         {
-            foreach (var (name, value) in options)
-                await node.SetOptionAsync(name, value, CancellationToken.None);
+            await node.SetOptionAsync(name, value, CancellationToken.None);
             return 0;
         }
     }

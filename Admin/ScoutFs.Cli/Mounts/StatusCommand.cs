@@ -253,7 +253,11 @@ internal static class StatusCommand
         CliQuorum.PrintField(console, "devices", $"{status.MetaDevice}, {status.DataDevice}");
         foreach (var (label, value) in NodeStatusText.RowsOf(status, rates: null, now))
             CliQuorum.PrintField(console, label, value);
-        if (status.RecallWaits.Length > 0)
+        if (status.Options.GetValueOrDefault("recall") == "0")
+        {
+            CliQuorum.PrintField(console, "recalls", "off: access to offline data fails until \"recalls --on\"");
+        }
+        else if (status.RecallWaits.Length > 0)
         {
             string place = status.RecallWaits == "open" ? "off the drive" : "which blocks other use of the file";
             CliQuorum.PrintField(console, "recalls", $"slow ones wait in the {status.RecallWaits}, {place}");

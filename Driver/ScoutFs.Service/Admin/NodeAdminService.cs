@@ -78,7 +78,7 @@ internal sealed class NodeAdminService(VolumeNode node, TimeProvider time) : Nod
     {
         try
         {
-            node.SetOption(request.Name, request.Value);
+            node.SetOption(request.Name, request.IsReset ? null : request.Value);
             return Task.FromResult(new OptionReply());
         }
         catch (NodeException exception)

@@ -76,7 +76,8 @@ internal static class ArchiveFailure
         FsError.Isolated => "The mount is isolated from its devices. Run \"scoutfs status\" for the reason.",
         > FsError.AgentError => string.Create(
             CultureInfo.InvariantCulture,
-            $"An archive agent or administrator failed the recall with errno {error - FsError.AgentError}."),
+            $"An archive agent or administrator failed the recall with errno {error - FsError.AgentError}. "
+            + $"Check the agent's log, or run \"scoutfs-archiver status\"."),
         _ => string.Create(
             CultureInfo.InvariantCulture, $"The operation failed: {FsErrorTable.TextOf(error)}."),
     };

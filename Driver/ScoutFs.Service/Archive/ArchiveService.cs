@@ -187,6 +187,8 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
                 ops = DataWaitOp.Read | DataWaitOp.Write | DataWaitOp.ChangeSize;
             var (error, count) = volume.Fs.FailWaitingRange(
                 request.Ino, request.Offset, request.Length, ops, FsError.AgentError + (ushort)request.Errno);
+            if (error == FsError.Invalid)
+                throw ArchiveFailure.Of(error, "Name a regular file, and a range and operations that are valid.");
             ArchiveFailure.Require(error == FsError.Stale ? FsError.NotFound : error);
             return Task.FromResult(new FailWaitingReply { Count = (uint)count });
         });

@@ -404,6 +404,12 @@ internal static class NodeOptionTable
         return Set(options, option, name, value);
     }
 
+    /// <summary>The value of an option, even if it is the default; empty if it has none.</summary>
+    /// <exception cref="NodeException">There is no such option.</exception>
+    public static string TextOf(NodeOptions options, string name) => ByName.TryGetValue(name, out var option)
+        ? option.TextOf(options) ?? option.Default ?? ""
+        : throw Unknown(name, name);
+
     /// <summary>Whether the front end applies an option, rather than the engine.</summary>
     public static bool IsOfFrontEnd(string name) => ByName[name].IsOfFrontEnd;
 

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Runtime.Versioning;
 using System.Threading;
 using System.Threading.Tasks;
@@ -134,6 +135,6 @@ internal sealed class FuseFrontEnd : IFrontEnd
     private static RecallRules RulesOf(NodeOptions options)
     {
         var never = options.Windows.NeverRecallingPrograms;
-        return new RecallRules(options.Windows.RecallsFiles, never == WinFspOptions.Scanners ? [] : never);
+        return new RecallRules(options.Windows.RecallsFiles, never.SequenceEqual(WinFspOptions.Scanners) ? [] : never);
     }
 }

@@ -332,10 +332,11 @@ internal sealed class VolumeNode : IAsyncDisposable
         return await _ended.Task.WaitAsync(cancellationToken);
     }
 
-    /// <summary>Changes a mount option while mounted.</summary>
+    /// <summary>Changes a mount option while mounted. Null restores its value from the mount.</summary>
     /// <exception cref="NodeException">The value is invalid, or the option cannot change while mounted.</exception>
-    public void SetOption(string name, string value)
+    public void SetOption(string name, string? value)
     {
+        value ??= NodeOptionTable.TextOf(_plan.Options, name);
         lock (_lock)
         {
             var changed = NodeOptionTable.Change(_options, name, value);

@@ -144,7 +144,9 @@ internal static class DriveOptions
         string meaning) => new(
             name,
             "program names separated by colons",
-            (options, text) => options with { Windows = with(options.Windows, Programs(text)) },
+            (options, text) => text.Contains(',', StringComparison.Ordinal)
+                ? null
+                : options with { Windows = with(options.Windows, Programs(text)) },
             options => valueOf(options.Windows) is { Length: > 0 } programs ? string.Join(Between, programs) : null)
         { Meaning = $"Windows: {meaning}" };
 

@@ -345,6 +345,19 @@ public sealed class NodeAdminTests
     }
 
     [Test]
+    public async Task ResetOption_OfTheScanners_RestoresTheListOfTheMount(CancellationToken cancellationToken)
+    {
+        await using var service = await TestService.StartAsync();
+        await service.Client.SetOptionAsync("never_recall", "clamd", cancellationToken);
+        _ = await Assert.ThrowsAsync<NodeAdminException>(
+            () => service.Client.SetOptionAsync("never_recall", "clamd,updatedb", cancellationToken));
+
+        await service.Client.ResetOptionAsync("never_recall", cancellationToken);
+
+        Assert.That(service.FrontEnd.Applied!.Windows.NeverRecallingPrograms, Has.Member("MsMpEng"));
+    }
+
+    [Test]
     public async Task SetLinuxNodes_InvalidAddress_IsRejected(CancellationToken cancellationToken)
     {
         await using var service = await TestService.StartAsync();
