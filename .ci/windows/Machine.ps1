@@ -53,7 +53,8 @@ function Stop-Drive { Invoke-ScoutFs setup --stop-service }
 
 # Ends the nodes that a failed step has left. A hung S: or an occupied T: would fail the following steps too.
 function Reset-Nodes {
-    try { Stop-Drive } finally { Get-Process scoutfsd -ErrorAction Ignore | Stop-Process -Force }
+    try { Stop-Drive } catch { Write-Host "The service does not stop, so its nodes are killed: $_" }
+    Get-Process scoutfsd -ErrorAction Ignore | Stop-Process -Force
 }
 
 # The reasons why Defender would not scan a file that an application opens.
