@@ -44,7 +44,8 @@ public interface IPageCacheControl
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte.</param>
     /// <param name="length">Bytes; may reach past the end of the file.</param>
-    /// <param name="step">The step, which runs once and returns whether to drop the pages.</param>
+    /// <param name="step">The step, which returns whether to drop the pages. It does not run if the OS may hold
+    /// modified pages that it cannot write.</param>
     ValueTask InvalidateAsync(ulong ino, ulong offset, ulong length, Func<ValueTask<bool>> step);
 
     /// <summary>Whether the file has mmap writeback that waits for a recall and will then create a new

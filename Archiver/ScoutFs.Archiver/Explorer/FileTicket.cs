@@ -28,6 +28,7 @@ internal static class FileTicket
     private const uint BackupSemantics = 0x02000000;
     private const uint NoRecall = 0x00100000;
     private const int ErrorAccessDenied = 5;
+    private const int ErrorFileOffline = 4350;
 
     /// <summary>The rights that a verb needs.</summary>
     public static uint RightsFor(Verb verb) => verb is Verb.Release or Verb.Pin ? ReadData | WriteAttributes : ReadData;
@@ -47,9 +48,12 @@ internal static class FileTicket
         if (file.IsInvalid)
         {
             string more = RightsFor(verb) == ReadData ? "" : " and to write its attributes";
-            throw new IOException(Marshal.GetLastPInvokeError() == ErrorAccessDenied
-                ? $"Access is denied. You need permission to read it{more}."
-                : Marshal.GetLastPInvokeErrorMessage().TrimEnd());
+            throw new IOException(Marshal.GetLastPInvokeError() switch
+            {
+                ErrorAccessDenied => $"Access is denied. You need permission to read it{more}.",
+                ErrorFileOffline => "A program is waiting for its recall. Try again when that has finished.",
+                _ => Marshal.GetLastPInvokeErrorMessage().TrimEnd(),
+            });
         }
 
         byte[] output = new byte[CountBytes + Bytes];

@@ -68,7 +68,13 @@ internal enum ControlFunction
 /// them are offsets from the start of the buffer. The output is the call's 8-byte count followed by the updated buffer,
 /// truncated to the caller's output size.</remarks>
 internal sealed class ControlCodes(
-    FileSystem fs, OpenFiles open, Sections sections, WinFspEvents events, HardLinks hardLinks, TimeProvider time)
+    FileSystem fs,
+    OpenFiles open,
+    Sections sections,
+    DirtyPageClaims dirty,
+    WinFspEvents events,
+    HardLinks hardLinks,
+    TimeProvider time)
 {
     private const uint DeviceType = 0xa5c0;
     private const int ByteCount = sizeof(ulong);
@@ -89,7 +95,7 @@ internal sealed class ControlCodes(
     private readonly FileTickets _tickets = new(time);
 
     /// <summary>Returns the control of the system cache for an agent's open, or for an agent that has none.</summary>
-    public WinFspFileCaches CachesFor(OpenFile? agent) => new(_fs, _open, _sections, _events.Changed, agent);
+    public WinFspFileCaches CachesFor(OpenFile? agent) => new(_fs, _open, _sections, dirty, _events.Changed, agent);
 
     /// <summary>Handles a DeviceIoControl call on an open file.</summary>
     /// <param name="file">The file.</param>

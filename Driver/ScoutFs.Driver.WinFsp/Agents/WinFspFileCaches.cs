@@ -19,10 +19,11 @@ namespace ScoutFs.Driver.WinFsp.Agents;
 /// <param name="fs">The mounted volume.</param>
 /// <param name="open">Files that are open.</param>
 /// <param name="sections">Flushes the pages that closed handles have left.</param>
+/// <param name="dirty">Keeps Windows from mapping a file during its release.</param>
 /// <param name="changed">Notifies Windows that the file at a path has changed.</param>
 /// <param name="agent">The open through which the agent calls; null if there is none.</param>
 internal sealed class WinFspFileCaches(
-    FileSystem fs, OpenFiles open, Sections sections, Action<string> changed, OpenFile? agent)
+    FileSystem fs, OpenFiles open, Sections sections, DirtyPageClaims dirty, Action<string> changed, OpenFile? agent)
     : IPageCacheControl
 {
     /// <inheritdoc/>
@@ -43,8 +44,15 @@ internal sealed class WinFspFileCaches(
     /// <inheritdoc/>
     public async ValueTask InvalidateAsync(ulong ino, ulong offset, ulong length, Func<ValueTask<bool>> step)
     {
+        // The agent's own pages are not written while a part of the file is offline, because that needs a recall.
+        if (agent is { MayHaveDirtyPages: true, HasQueriedSize: true, HasReadPages: true }
+            && (await fs.GetAttributesAsync(ino, default)).Item.OfflineBlocks != 0UL)
+        {
+            return;
+        }
+
         await sections.FlushAsync(ino, agent);
-        if (await step())
+        if (await dirty.RunReleaseAsync(ino, step))
             DropAttributes(ino);
     }
 

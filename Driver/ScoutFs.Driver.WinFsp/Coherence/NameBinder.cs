@@ -126,32 +126,40 @@ internal sealed class NameBinder(
     }
 
     /// <summary>Returns a function that finds the path at which a delayed open continues.</summary>
-    /// <remarks>That is its own, as if it were made later. But an open that may be relative to a handle follows that
-    /// handle's file, and a reader follows its file to another name instead of finding none.</remarks>
+    /// <remarks>That is its own, as if it were made later. A reader follows its file instead of finding none. If a
+    /// handle to which the open may be relative has lost its path, the caller may mean the old file or the new one: a
+    /// reader then follows the handle, and any other open fails with SharingViolation.</remarks>
     public Func<CancellationToken, Task<NtResult<string>>> Track(OpenRequest request, FoundPath found)
     {
-        string path = PathAlias.Strip(request.Path);
-        bool isBelowHandle = Array.Exists(found.Ancestors ?? [], ino => ino != FormatConstants.RootIno && IsHeld(ino));
-        bool isHeld = IsHeld(found.Ino);
+        string path = PathAlias.Strip(request.Path), part = path;
+        List<(ulong Ino, string Path)> roots = [];
+        foreach (ulong ino in (found.Ancestors ?? []).Append(found.Ino).Reverse().Except([FormatConstants.RootIno]))
+        {
+            if (open.ListOf(ino).Exists(file => gate.MayBeRoot(file, request.ProcessId)))
+                roots.Add((ino, part));
+            part = part[..(PathParts.NameStart(part) - 1)];
+        }
+
         return async end =>
         {
-            int slash = PathParts.NameStart(path) - 1;
-            if (isBelowHandle && IsGone(await CheckPathAsync(found.Directory, path[..slash], end)))
-            {
-                if (await PathOfAsync(found.Directory, end) is not { } directory)
-                    return NtStatus.ObjectPathNotFound;
-                path = directory + path[slash..];
-            }
-
+            // The handle of a deleted file does not count: it keeps its path on a single node too.
+            var (_, item) = found.Status == NtStatus.Success ? await fs.GetAttributesAsync(found.Ino, end) : default;
+            bool hasRootMoved = false;
+            foreach (var root in roots.Where(root => root.Ino != found.Ino || item.Nlink != 0U))
+                hasRootMoved |= IsGone(await CheckPathAsync(root.Ino, root.Path, end));
             var status = await CheckPathAsync(found.Ino, path, end);
-            bool follows = found.Status == NtStatus.Success && found.Item.Nlink == 1U && IsGone(status)
-                && (isHeld || (request.IsReadOnly && status != NtStatus.FileInvalid));
-            return follows && await PathOfAsync(found.Ino, end) is { } own
-                ? own + path[PathParts.NameEnd(path)..]
-                : path;
+            if (!IsGone(status) || !(hasRootMoved || (request.IsReadOnly && status != NtStatus.FileInvalid)))
+                return path;
+            if (!request.IsReadOnly)
+                return NtStatus.SharingViolation;
+            if (found.Item.Nlink == 1U && item.Nlink == 1U && await PathOfAsync(found.Ino, end) is { } own)
+                return own + path[PathParts.NameEnd(path)..];
+            if (!hasRootMoved)
+                return path;
+            return await PathOfAsync(found.Directory, end) is { } directory
+                ? directory + path[(PathParts.NameStart(path) - 1)..]
+                : NtStatus.ObjectPathNotFound;
         };
-
-        bool IsHeld(ulong ino) => open.ListOf(ino).Exists(file => gate.MayBeRoot(file, request.ProcessId));
     }
 
     /// <summary>Whether the path by which the driver knows an open no longer leads to its file.</summary>

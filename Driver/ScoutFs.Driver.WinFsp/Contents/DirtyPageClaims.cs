@@ -4,14 +4,17 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.WinFsp.Handles;
 using ScoutFs.Driver.WinFsp.Primitives;
+using ScoutFs.Platform.Threading;
 using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp.Contents;
 
-/// <summary>Keeps other nodes from releasing a file while Windows may hold modified pages of it.</summary>
-/// <remarks>The node claims <see cref="ShareBits.Writes"/> on <see cref="ShareKey.DirtyPages"/> before Windows can map
-/// the file for writing, and a release claims the opposite. Thread-safe.</remarks>
+/// <summary>Keeps a release and Windows' writable pages of a file apart.</summary>
+/// <remarks>An open becomes <see cref="OpenFile.MayHaveDirtyPages"/> before Windows can map it, and then waits for a
+/// release in progress. Releases on this node check that flag. For other nodes, this one claims
+/// <see cref="ShareBits.Writes"/> on <see cref="ShareKey.DirtyPages"/>, and a release claims the opposite. Thread-safe.
+/// </remarks>
 /// <param name="shares">The cluster's share modes; null in standalone mode.</param>
 /// <param name="open">The open files.</param>
 /// <param name="time">Clock for waits.</param>
@@ -19,18 +22,48 @@ internal sealed class DirtyPageClaims(IShareModes? shares, OpenFiles open, TimeP
 {
     private readonly Lock _mutex = new();
     private readonly HashSet<ulong> _claimed = [];
+    private readonly KeyedLock<ulong> _releases = new();
+    private int _releaseCount;
 
     /// <summary>Whether an open needs <see cref="ClaimAsync"/>.</summary>
-    public bool IsMissing(OpenFile file) => shares is not null && file.MayHaveDirtyPages && !IsClaimed(file.Ino);
+    public bool IsMissing(OpenFile file)
+    {
+        if (!file.MayHaveDirtyPages)
+            return false;
+
+        // Either a release sees the caller's flag, or the caller sees the release.
+        Interlocked.MemoryBarrier();
+        return _releaseCount != 0 || (shares is not null && !IsClaimed(file.Ino));
+    }
+
+    /// <summary>Runs a release, during which Windows cannot begin to map the file for writing.</summary>
+    public async ValueTask<bool> RunReleaseAsync(ulong ino, Func<ValueTask<bool>> release)
+    {
+        using var held = await _releases.EnterAsync(ino, CancellationToken.None);
+        _ = Interlocked.Increment(ref _releaseCount);
+        try
+        {
+            return await release();
+        }
+        finally
+        {
+            _ = Interlocked.Decrement(ref _releaseCount);
+        }
+    }
 
     /// <summary>Claims the file of an open. Waits for a release in progress.</summary>
     public async ValueTask<NtStatus> ClaimAsync(OpenFile file, CancellationToken cancellationToken)
     {
-        var error = await shares!.AcquireWhenFreeAsync(ClaimOf(file.Ino), time, cancellationToken);
+        if (await _releases.TryEnterAsync(file.Ino, cancellationToken) is not { } turn)
+            return NtStatus.Cancelled;
+        turn.Dispose();
+        if (shares is null || IsClaimed(file.Ino))
+            return NtStatus.Success;
+        var error = await shares.AcquireWhenFreeAsync(ClaimOf(file.Ino), time, cancellationToken);
         lock (_mutex)
         {
             if (error == FsError.None && !_claimed.Add(file.Ino))
-                shares!.Release(ClaimOf(file.Ino));
+                shares.Release(ClaimOf(file.Ino));
         }
 
         return StatusMap.Of(error);

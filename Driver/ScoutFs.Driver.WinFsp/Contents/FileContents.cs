@@ -133,7 +133,7 @@ internal sealed class FileContents(
         if (item.OfflineBlocks == 0UL)
             return await EnterAsync(cancellationToken);
         return _recalling.FindRequester(file, isWriteback: mode == WriteMode.KeepsSize) is { } requester
-            ? await _recalling.RecallAsync(file, requester, range: default, EnterAsync, cancellationToken)
+            ? await _recalls.RunAsync(file, requester, range: default, EnterAsync, cancellationToken)
             : (FsError.Offline, default);
 
         async ValueTask<(FsError, KeyedLock<ulong>.Holder)> EnterAsync(CancellationToken end) =>
@@ -354,7 +354,7 @@ internal sealed class FileContents(
     private async ValueTask<(FsError Error, int Bytes)> ReadFromArchiveAsync(
         OpenFile file, RecallRequester requester, ulong offset, Memory<byte> target, CancellationToken end)
     {
-        var (error, bytes) = await _recalling.RecallAsync(
+        var (error, bytes) = await _recalls.RunAsync(
             file,
             requester,
             new NeededRange(offset, (ulong)target.Length),
@@ -373,7 +373,7 @@ internal sealed class FileContents(
     {
         var result = await _mapped.WriteAsync(file, offset, source, flags, cancellationToken);
         return result.Error == FsError.Offline && _recalling.FindRequester(file, isWriteback: true) is { } requester
-            ? await _recalling.RecallAsync(
+            ? await _recalls.RunAsync(
                 file,
                 requester,
                 range: default,
@@ -389,7 +389,7 @@ internal sealed class FileContents(
         ReadOnlyMemory<byte> source,
         bool isAppend,
         CancellationToken cancellationToken) =>
-        _recalling.RecallAsync(
+        _recalls.RunAsync(
             file,
             requester,
             range: default,
@@ -399,7 +399,7 @@ internal sealed class FileContents(
     // This request cannot complete asynchronously, so a dispatcher thread blocks.
     private ValueTask<(FsError Error, InodeItem Item)> ResizeFromArchiveAsync(
         OpenFile file, RecallRequester requester, ulong size, CancellationToken cancellationToken) =>
-        _recalling.RecallAsync(
+        _recalls.RunAsync(
             file, requester, range: default, token => _fs.TruncateAsync(file.Ino, size, token), cancellationToken);
 
     // A cached write into a hole could find the volume full when it is written back.

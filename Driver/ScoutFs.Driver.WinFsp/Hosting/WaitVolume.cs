@@ -19,7 +19,6 @@ internal sealed class WaitVolume : IAsyncDisposable
     private readonly string _probeReturn = NewPath();
     private readonly OpenOnlyVolume _volume;
     private readonly PendingRequests _unanswered = new(TimeProvider.System);
-    private readonly string _device;
     private readonly string _drive;
 
     /// <summary>Creates the volume for the drive with the given root in the NT namespace.</summary>
@@ -27,7 +26,6 @@ internal sealed class WaitVolume : IAsyncDisposable
     {
         _drive = drive;
         _volume = new OpenOnlyVolume(export, Accept);
-        _device = _volume.DeviceName;
     }
 
     /// <summary>An open of this path on the drive tries the round trip.</summary>
@@ -51,7 +49,7 @@ internal sealed class WaitVolume : IAsyncDisposable
     {
         string path = NewPath();
         _waits[path] = wait;
-        OpenReparse.Request(null, _device + path);
+        OpenReparse.Request(null, _volume.DeviceName + path);
         _ = ForgetAsync(path);
     }
 

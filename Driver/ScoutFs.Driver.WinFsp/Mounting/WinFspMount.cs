@@ -311,12 +311,14 @@ public sealed class WinFspMount : IAsyncDisposable
         var used = _operations.ListUsed();
         if (used.Count == 0)
             return "";
-        var programs = used.Select(static file => file.ProcessId).Distinct().Take(NamedUsers).Select(processId =>
-            string.Create(CultureInfo.InvariantCulture, $"{ProgramOf(processId)} (process {processId})"));
+        var programs =
+            from id in used.Select(static file => file.ProcessId).Distinct().Take(NamedUsers)
+            let name = ProgramOf(id) is { Length: > 0 } known ? known : "a program that is exiting"
+            select string.Create(CultureInfo.InvariantCulture, $"{name} (process {id})");
         string others = used.Count > 1
-            ? string.Create(CultureInfo.InvariantCulture, $" and {used.Count - 1} more")
-            : "";
-        return $"{used[0].Path}{others} is open in {string.Join(", ", programs)}.";
+            ? string.Create(CultureInfo.InvariantCulture, $"and {used.Count - 1} more are")
+            : "is";
+        return $"{used[0].Path} {others} open in {string.Join(", ", programs)}.";
     }
 
     /// <summary>Unmounts the drive; applications that still use it get errors. All waits are canceled first, because

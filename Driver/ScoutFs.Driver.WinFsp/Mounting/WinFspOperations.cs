@@ -45,7 +45,7 @@ internal sealed class WinFspOperations : IDisposable
         _fs = fs;
         var ids = options.Ids ?? new CurrentIdMap(null);
         RenameLock = new RenameLockMonitor(time);
-        _waiters = new RecallWaiters(fs, time);
+        _waiters = new RecallWaiters(fs, RenameLock, Events, time);
         Unanswered = new PendingRequests(time);
         Evictions = new NameEvictions(RenameLock, time);
         RenameLock.Probe = () => Evictions.EvictOnDrive(RenameLockMonitor.ProbePath, [], static () => false);
@@ -54,7 +54,7 @@ internal sealed class WinFspOperations : IDisposable
         var names = CreateNameLookup(options);
         _open = new OpenFiles(names.Upcase);
         var paths = new PathWalk(fs, names, metadata);
-        Recalls = new Recalls(options, _open, _waiters, RenameLock, Events);
+        Recalls = new Recalls(options, _open, _waiters, Events);
         Gate = new OpenGate(fs, _open, _waiters, Recalls, Unanswered, RenameLock, time);
         Sections = new Sections(_open, Events, processId => _waiters.IsRunning(processId), time);
         var binder = new NameBinder(fs, names.Map, paths, _open, Gate, Evictions, Events);
@@ -86,12 +86,12 @@ internal sealed class WinFspOperations : IDisposable
         ReparsePoints = new ReparsePoints(
             fs, options, names, paths, metadata, _open, Stats, streamStore, planner, Security, binder);
         HardLinks = new HardLinks(fs, options, names, paths, _open, Events);
-        Controls = new ControlCodes(fs, _open, Sections, Events, HardLinks, time);
+        Controls = new ControlCodes(fs, _open, Sections, Dirty, Events, HardLinks, time);
         Sharing = new ShareClaims(fs, _open, time, Events);
         Closer = new FileCloser(
             fs, _open, Events, Stats, streamStore, Attributes, binder, Sharing, Mapped, Sections, Dirty);
-        Parked = new ParkedOpens(fs, paths, _open, binder, Gate, Recalls, _waiters, Unanswered, time);
         var linkPaths = new LinkPaths(fs, options, _open, binder, time);
+        Parked = new ParkedOpens(fs, paths, _open, binder, linkPaths, Gate, Recalls, _waiters, Unanswered, time);
         Opener = new FileOpener(
             fs, options, names, paths, metadata, _open, Gate,
             Evictions, RemoteChanges, Events, Stats, streamStore,
@@ -179,7 +179,7 @@ internal sealed class WinFspOperations : IDisposable
     /// <summary>Their writeback.</summary>
     public MappedWrites Mapped { get; }
 
-    /// <summary>Keeps other nodes from releasing their files.</summary>
+    /// <summary>Keeps agents from releasing their files.</summary>
     public DirtyPageClaims Dirty { get; }
 
     /// <summary>The opens that wait off the drive.</summary>

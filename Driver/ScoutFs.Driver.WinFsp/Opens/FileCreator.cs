@@ -65,7 +65,7 @@ internal sealed class FileCreator(
         // The open is relative to an evicted handle, whose path leads nowhere.
         if (NameEvictions.IsUnused(creation.Path))
             return NtStatus.ObjectPathNotFound;
-        if (_links.IsMisdirected(creation.Request, ino: 0))
+        if (_links.TakeExpected(creation.Request) != 0)
             return NtStatus.SharingViolation;
         var list = new List<ExtendedAttribute>();
         var status = ExtendedAttributes.Read(creation.ExtendedAttributes.Span, list);

@@ -201,6 +201,7 @@ internal sealed class FileOpener(
         OpenRequest request, ShareBits bits, CancellationToken cancellationToken)
     {
         bool isAgain = false;
+        ulong expected = 0;
         for (int attempt = 1; ; attempt++)
         {
             long stamp = _open.Stamp;
@@ -210,7 +211,10 @@ internal sealed class FileOpener(
             NameBuffers.Return(buffer);
             if (found.Status != NtStatus.Success)
                 return found.Status;
-            var opened = await AdmitAsync(request, found, cancellationToken);
+            expected = expected != 0 ? expected : _links.TakeExpected(request);
+            var opened = expected == 0 || expected == found.Ino
+                ? await AdmitAsync(request, found, cancellationToken)
+                : NtStatus.SharingViolation;
             if (opened.Status == NtStatus.Success)
                 opened = await OpenFoundAsync(request, found, entry, stamp, cancellationToken);
             if (opened.Status == NtStatus.Success)
@@ -225,6 +229,9 @@ internal sealed class FileOpener(
                 continue;
             }
 
+            // These bring the open back with the same path.
+            if (opened is { Status: NtStatus.Park or NtStatus.Retry or NtStatus.Cancelled, Value.Path: null })
+                _links.Expect(request.Path, request.ProcessId, expected);
             if (opened.Status != NtStatus.ObjectNameCollision)
                 return opened;
             if (isAgain)

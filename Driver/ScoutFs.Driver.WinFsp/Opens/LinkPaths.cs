@@ -25,9 +25,18 @@ internal sealed class LinkPaths(
     /// <summary>Whether a redirected open may be on its way.</summary>
     public bool HasRedirects => _redirects.HasOpens;
 
-    /// <summary>Whether an open was redirected to a link that has been renamed or deleted since.</summary>
-    public bool IsMisdirected(in OpenRequest request, ulong ino) => HasRedirects
-        && _redirects.Remove(request.Path, request.ProcessId) is not 0 and var expected && expected != ino;
+    /// <summary>Notes that an open has arrived. A link to which it was redirected may have been replaced since.
+    /// </summary>
+    /// <returns>The inode that it must get; 0 if it was not redirected.</returns>
+    public ulong TakeExpected(in OpenRequest request) =>
+        HasRedirects ? _redirects.Remove(request.Path, request.ProcessId) : 0;
+
+    /// <summary>Notes that an open will be sent again, and which inode it must get; 0: any.</summary>
+    public void Expect(string path, int processId, ulong ino)
+    {
+        if (ino != 0)
+            _redirects.Add(path, processId, ino);
+    }
 
     /// <summary>Decides whether an open may have the path that it asks for.</summary>
     /// <returns>Success; Retry with the path to use instead; SharingViolation if it needs another path and cannot have
@@ -35,8 +44,6 @@ internal sealed class LinkPaths(
     public async ValueTask<NtResult<string?>> ChooseAsync(
         OpenRequest request, ulong ino, PathKey key, CancellationToken cancellationToken)
     {
-        if (IsMisdirected(request, ino))
-            return NtStatus.SharingViolation;
         var uses = ShareClaims.BitsOf(request.Granted) & ~ShareBits.Deletes;
         if (options.IsShared || uses == ShareBits.None || !PathParts.StreamOf(request.Path).IsEmpty
             || PathAlias.LengthIn(request.Path) != 0 || !open.Contains(ino)
@@ -52,7 +59,7 @@ internal sealed class LinkPaths(
         if (request.MayRetry && rival.Key != default && (request.Granted & AccessRights.Delete) == 0
             && !await binder.IsStaleAsync(rival, cancellationToken))
         {
-            _redirects.Add(rival.Path, request.ProcessId, ino);
+            Expect(rival.Path, request.ProcessId, ino);
             return new(NtStatus.Retry, rival.Path);
         }
 

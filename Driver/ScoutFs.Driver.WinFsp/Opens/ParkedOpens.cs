@@ -22,6 +22,7 @@ internal sealed class ParkedOpens(
     PathWalk paths,
     OpenFiles open,
     NameBinder binder,
+    LinkPaths links,
     OpenGate gate,
     Recalls policy,
     RecallWaiters waiters,
@@ -53,6 +54,7 @@ internal sealed class ParkedOpens(
     /// <returns>The path at which Windows must send it again; FileIsOffline; the error of the recall.</returns>
     public async Task<NtResult<string>> WaitAsync(OpenRequest request)
     {
+        ulong expected = links.TakeExpected(request);
         var found = await FindAsync(request.Path);
         if (found.Ancestors is not null
             && await binder.CheckRootsAsync(request, found, waiters.Ending) == NtStatus.SharingViolation)
@@ -69,7 +71,9 @@ internal sealed class ParkedOpens(
             ProcessId = request.ProcessId,
             NeverRecalls = request.Options.HasFlag(OpenOptions.NeverRecalls),
         };
-        var error = await WaitAsync(file, request, file.Ino == found.Ino ? found.Item : default);
+        var error = file.Ino == found.Ino ? FsError.None : await WaitAsync(file, request, default);
+        file.Ino = found.Ino;
+        error = error != FsError.None ? error : await WaitAsync(file, request, found.Item);
         var path = error is FsError.None or FsError.NotFound or FsError.Stale
             ? await findPath(waiters.Ending)
             : StatusMap.Of(error);
@@ -78,6 +82,7 @@ internal sealed class ParkedOpens(
 
         // The open of another file that has taken the name is a new one.
         bool isSame = (await FindAsync(path.Value)).Ino == found.Ino;
+        links.Expect(path.Value, request.ProcessId, expected);
         gate.Resent.Add(path.Value, request.ProcessId, isSame ? request.Trips + 1UL : 0);
         return path;
     }
@@ -137,7 +142,7 @@ internal sealed class ParkedOpens(
 
         return error;
 
-        async Task<FsError> RecallAsync(ulong offset, ulong length) => (await policy.RecallAsync(
+        async Task<FsError> RecallAsync(ulong offset, ulong length) => (await waiters.RunAsync(
             file, requester with { IsParked = true }, new(offset, length), async end =>
             {
                 var result = length == 0 ? FsError.None : await RecallWhileLinkedAsync(file.Ino, offset, length, end);

@@ -5,6 +5,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.WinFsp.Handles;
+using ScoutFs.Driver.WinFsp.Primitives;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 
@@ -36,6 +37,8 @@ internal sealed class RecallWaiters : IDisposable
     private static readonly TimeSpan ExtensionLifetime = TimeSpan.FromMinutes(3);
 
     private readonly FileSystem _fs;
+    private readonly RenameLockMonitor _monitor;
+    private readonly WinFspEvents _events;
     private readonly TimeProvider _time;
     private readonly CancellationTokenSource _ended = new();
     private readonly ITimer _processCheck;
@@ -47,9 +50,9 @@ internal sealed class RecallWaiters : IDisposable
     private volatile Extension _extension = new(TimeSpan.Zero, 0);
 
     /// <summary>Creates an empty set.</summary>
-    public RecallWaiters(FileSystem fs, TimeProvider time)
+    public RecallWaiters(FileSystem fs, RenameLockMonitor monitor, WinFspEvents events, TimeProvider time)
     {
-        (_fs, _time, Ending) = (fs, time, _ended.Token);
+        (_fs, _monitor, _events, _time, Ending) = (fs, monitor, events, time, _ended.Token);
         _processCheck = time.CreateTimer(_ => EndAbandoned(), null, ProcessCheckPeriod, ProcessCheckPeriod);
     }
 
@@ -81,27 +84,34 @@ internal sealed class RecallWaiters : IDisposable
         RecallRequester requester,
         NeededRange range,
         Func<CancellationToken, ValueTask<(FsError Error, T Value)>> step,
-        CancellationToken cancellationToken)
+        CancellationToken cancellationToken = default)
     {
+        if (!file.HasWaited)
+            _events.RecallBegun(file.Path);
+        file.HasMetOffline = file.HasWaited = true;
         var (ino, start, hasTimedOut) = (file.Ino, _time.GetTimestamp(), false);
-        using var source = CancellationTokenSource.CreateLinkedTokenSource(Ending, cancellationToken);
-        var request = new Request(ino, start, file, requester, range, source);
+        var request = new Request(start, file, requester, range, new());
+        using var source = CancellationTokenSource.CreateLinkedTokenSource(
+            Ending, cancellationToken, request.Abort.Token);
+        using RenameLockMonitor.Wait? monitored = requester.IsParked ? null : _monitor.BeginWait(holdsLock: false);
         using var timer = _time.CreateTimer(_ => CheckTimeout(), null, requester.Limit, requester.Limit);
         lock (_mutex)
             _requests[ino] = [.. _requests.GetValueOrDefault(ino, []), request];
         try
         {
             var (error, value) = await step(source.Token);
+            file.WasUsed = true;
             if (error != FsError.Cancelled || !hasTimedOut)
                 return (error == FsError.Cancelled && Ending.IsCancellationRequested ? FsError.Isolated : error, value);
             Ask(ino, range);
+            _events.RecallTimedOut(file.Path);
             return (FsError.Offline, value);
         }
         finally
         {
             lock (_mutex)
             {
-                if ((_requests[ino] = Array.FindAll(_requests[ino], other => other.Source != source)) is [])
+                if ((_requests[ino] = Array.FindAll(_requests[ino], other => other != request)) is [])
                     _ = _requests.TryRemove(ino, out _);
             }
         }
@@ -110,7 +120,7 @@ internal sealed class RecallWaiters : IDisposable
         {
             hasTimedOut |= !requester.IsExtensible || _time.GetElapsedTime(start) >= ExtendedLimit;
             if (hasTimedOut)
-                Cancel(request);
+                _ = request.Abort.CancelAsync();
         }
     }
 
@@ -148,22 +158,12 @@ internal sealed class RecallWaiters : IDisposable
         var exited = All.SelectMany(static request => request.Requester.ProcessIds).ToHashSet();
         _ = exited.RemoveWhere(process => process == 0 || IsRunning(process));
         foreach (var request in All.Where(one => one.Requester.ProcessIds is [_, ..] ids && exited.IsSupersetOf(ids)))
-            Cancel(request);
+            _ = request.Abort.CancelAsync();
     }
 
-    private void Cancel(Request request)
-    {
-        lock (_mutex)
-        {
-            if (_requests.GetValueOrDefault(request.Ino, []).Contains(request))
-                _ = request.Source.CancelAsync();
-        }
-    }
-
-    /// <summary>A waiting request.</summary>
+    /// <summary>A waiting request. Its source has no timer and is never disposed.</summary>
     internal sealed record Request(
-        ulong Ino, long Since, OpenFile File, RecallRequester Requester, NeededRange Range,
-        CancellationTokenSource Source);
+        long Since, OpenFile File, RecallRequester Requester, NeededRange Range, CancellationTokenSource Abort);
 
     private sealed record Extension(TimeSpan Limit, long Since);
 }

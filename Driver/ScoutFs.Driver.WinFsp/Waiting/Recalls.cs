@@ -3,18 +3,15 @@ using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Linq;
 using System.Threading;
-using System.Threading.Tasks;
 using ScoutFs.Driver.WinFsp.Handles;
 using ScoutFs.Driver.WinFsp.Primitives;
 using ScoutFs.Driver.WinFsp.Settings;
 using ScoutFs.Volume.Data;
-using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp.Waiting;
 
 /// <summary>Decides which requests may recall offline data, and how long they wait for it.</summary>
-internal sealed class Recalls(
-    WinFspOptions options, OpenFiles open, RecallWaiters recalls, RenameLockMonitor monitor, WinFspEvents events)
+internal sealed class Recalls(WinFspOptions options, OpenFiles open, RecallWaiters recalls, WinFspEvents events)
 {
     // A writeback carries acknowledged data, so only the unmount ends it.
     private static readonly RecallRequester Writeback = new([], Timeout.InfiniteTimeSpan);
@@ -31,25 +28,6 @@ internal sealed class Recalls(
     public bool WaitsLong(OpenFile file) => _options.RecallsFiles && !file.NeverRecalls
         && (IsLimitLong || IsAmong(_options.AlwaysRecallPrograms, file.ProcessId))
         && !IsAmong(_options.NeverRecallingPrograms, file.ProcessId);
-
-    /// <inheritdoc cref="RecallWaiters.RunAsync"/>
-    public async ValueTask<(FsError Error, T Value)> RecallAsync<T>(
-        OpenFile file,
-        RecallRequester requester,
-        NeededRange range,
-        Func<CancellationToken, ValueTask<(FsError Error, T Value)>> step,
-        CancellationToken cancellationToken = default)
-    {
-        if (!file.HasWaited)
-            events.RecallBegun(file.Path);
-        file.HasMetOffline = file.HasWaited = true;
-        using RenameLockMonitor.Wait? wait = requester.IsParked ? null : monitor.BeginWait(holdsLock: false);
-        var result = await recalls.RunAsync(file, requester, range, step, cancellationToken);
-        file.WasUsed = true;
-        if (result.Error == FsError.Offline)
-            events.RecallTimedOut(file.Path);
-        return result;
-    }
 
     /// <summary>Finds on whose behalf a request may recall data; null, which is logged, if it may not.</summary>
     /// <param name="file">The open of the request.</param>
@@ -90,10 +68,10 @@ internal sealed class Recalls(
     /// <summary>Lists the application requests that are waiting for recalls of the given inodes.</summary>
     public IEnumerable<ProgramRequest> ListRequests(IReadOnlySet<ulong> inos) =>
         from wait in recalls.All
-        where inos.Contains(wait.Ino) && wait.Range.Length != 0
+        where inos.Contains(wait.File.Ino) && wait.Range.Length != 0
         let op = wait.Range.Length is null ? DataWaitOp.Write : DataWaitOp.Read
-        let process = wait.Requester.ProcessIds.FirstOrDefault()
-        select new ProgramRequest(wait.Ino, wait.Range.Offset, wait.Range.Length ?? 1, op, process, ProgramOf(process));
+        let id = wait.Requester.ProcessIds.FirstOrDefault()
+        select new ProgramRequest(wait.File.Ino, wait.Range.Offset, wait.Range.Length ?? 1, op, id, ProgramOf(id));
 
     /// <summary>Returns the name of a process; "" if it has exited.</summary>
     public Func<int, string> ProgramOf { get; set; } = static _ => "";
@@ -101,11 +79,8 @@ internal sealed class Recalls(
     /// <summary>Changes which applications may trigger recalls.</summary>
     /// <param name="recallsFiles">Whether accessing offline data triggers a recall at all.</param>
     /// <param name="neverRecalling">Names of processes that never trigger one, without ".exe".</param>
-    public void SetRecalls(bool recallsFiles, ImmutableArray<string> neverRecalling) => _options = _options with
-    {
-        RecallsFiles = recallsFiles,
-        NeverRecallingPrograms = neverRecalling,
-    };
+    public void SetRecalls(bool recallsFiles, ImmutableArray<string> neverRecalling) =>
+        _options = _options with { RecallsFiles = recallsFiles, NeverRecallingPrograms = neverRecalling };
 
     private bool IsAmong(ImmutableArray<string> programs, int processId) =>
         processId != 0 && !programs.IsEmpty && ProcessNames.IsAmong(ProgramOf(processId), programs);

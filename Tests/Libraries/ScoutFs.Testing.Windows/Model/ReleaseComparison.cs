@@ -30,6 +30,7 @@ internal sealed class ReleaseComparison
     private readonly ProgramFolder _released;
     private readonly string _store;
     private readonly string _title;
+    private bool _hasRecalled;
 
     /// <param name="nodes">A <see cref="DriveCluster"/>.</param>
     /// <param name="seed">The seed.</param>
@@ -71,6 +72,8 @@ internal sealed class ReleaseComparison
             for (int slot = 0; slot < ProgramFolder.Slots; slot++)
                 Compare(ProgramFolder.Close(slot));
             Array.ForEach(ProgramFolder.Names, name => Compare(ProgramFolder.Load(name)));
+            if (!_hasRecalled)
+                throw new InvalidDataException("No call has met a released file.");
         }
         catch (Exception exception) when (exception is TimeoutException or InvalidDataException)
         {
@@ -131,6 +134,7 @@ internal sealed class ReleaseComparison
                 continue;
             Note($"recall from a {_store}", $"  recall of block {block} of inode {ino}");
             _archive.Recall(ino, block);
+            _hasRecalled = true;
         }
 
         return all.Exception is { } failure ? throw new InvalidDataException($"{failure}") : results;

@@ -45,6 +45,40 @@ internal sealed class ArchiveCallTests : DriveFixture
     }
 
     [Test]
+    public async Task Release_ThroughAHandleWithAModifiedPageOfAPartlyOfflineFile_IsRefused()
+    {
+        Write(@"X:\f", new string('x', 8192));
+        ulong ino = await InoAsync("f"), version = await VersionAsync(ino);
+        _ = await Fs.ReleaseAsync(ino, 4096, 4096, version, None);
+        await Task.Yield();
+        var file = Open(@"X:\f", ReadWrite);
+        Assert.That(Kernel.Map(file, out var view).Status | view!.Write(0, Name("new")), Is.Zero);
+
+        Assert.That(Call(file, ControlFunction.Release, [0, 4096, version]), Is.EqualTo(NtStatus.FileInvalid));
+
+        _ = await Fs.StageAsync(ino, 4096, new byte[4096], version, None);
+    }
+
+    [Test]
+    public async Task Mapping_ThatBeginsDuringARelease_WaitsForIt()
+    {
+        Write(@"X:\f", "old");
+        ulong ino = await InoAsync("f");
+        await Task.Yield();
+        var file = Open(@"X:\f", ReadWrite);
+        Task mapping = null!;
+
+        await Mount.Caches.InvalidateAsync(ino, 0, 4096, async () =>
+        {
+            mapping = Kernel.Activity.Start(() => Assert.That(Kernel.Map(file, out _).Status, Is.Zero));
+            Assert.That(await Task.WhenAny(mapping, Task.Delay(200)), Is.Not.SameAs(mapping));
+            return false;
+        });
+
+        await mapping;
+    }
+
+    [Test]
     public async Task Waits_ForTheArchive_AreEndedByAdministrators()
     {
         ulong ino = await MakeFileAsync("old", Random(8192));

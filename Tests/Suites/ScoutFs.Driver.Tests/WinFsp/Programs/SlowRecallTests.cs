@@ -80,6 +80,8 @@ internal sealed class SlowRecallTests() : ArchivedFileFixture(isSlow: true)
     {
         string[] paths = [.. Enumerable.Range(0, 1000).Select(static i => $@"X:\{i}")];
         OfflineFile[] files = [.. paths.Select(Archive)];
+        foreach (string path in paths.Where(static (_, i) => i % 10 == 0))
+            Write(path + ":Zone.Identifier", "zone");
         NtFile?[] handles =
             [.. paths.Select(path => isReleasedWhileOpen ? Open(path, flags: OpenFlags.Overlapped) : null)];
         Array.ForEach(files, file => Release(file));
@@ -88,7 +90,8 @@ internal sealed class SlowRecallTests() : ArchivedFileFixture(isSlow: true)
         foreach (var (i, path) in paths.Index())
         {
             Clock.Advance(TimeSpan.FromMinutes(5) / paths.Length);
-            Assert.That(Clock.Promptly(() => OpenAndClose(path + ":Zone.Identifier")), Is.EqualTo(FileNotFound));
+            uint scanned = Clock.Promptly(() => OpenAndClose(path + ":Zone.Identifier"));
+            Assert.That(scanned, Is.EqualTo(i % 10 == 0 ? Success : FileNotFound));
             Expect(Clock.Promptly(RenameUnrelatedFile));
             Assert.That(Clock.Promptly(() => Read(@"X:\other")), Is.EqualTo("text"));
             if (i % 400 == 100)
