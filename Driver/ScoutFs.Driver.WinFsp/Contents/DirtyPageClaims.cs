@@ -26,15 +26,7 @@ internal sealed class DirtyPageClaims(IShareModes? shares, OpenFiles open, TimeP
     private int _releaseCount;
 
     /// <summary>Whether an open needs <see cref="ClaimAsync"/>.</summary>
-    public bool IsMissing(OpenFile file)
-    {
-        if (!file.MayHaveDirtyPages)
-            return false;
-
-        // Either a release sees the caller's flag, or the caller sees the release.
-        Interlocked.MemoryBarrier();
-        return _releaseCount != 0 || (shares is not null && !IsClaimed(file.Ino));
-    }
+    public bool IsMissing(OpenFile file) => !file.HasPageClaim && file.MayHaveDirtyPages && !TryClaim(file);
 
     /// <summary>Runs a release, during which Windows cannot begin to map the file for writing.</summary>
     public async ValueTask<bool> RunReleaseAsync(ulong ino, Func<ValueTask<bool>> release)
@@ -79,6 +71,13 @@ internal sealed class DirtyPageClaims(IShareModes? shares, OpenFiles open, TimeP
             if (!open.HasOther(file, static (other, _) => other.MayHaveDirtyPages) && _claimed.Remove(file.Ino))
                 shares.Release(ClaimOf(file.Ino));
         }
+    }
+
+    // Either a release sees the caller's flag, or the caller sees the release.
+    private bool TryClaim(OpenFile file)
+    {
+        Interlocked.MemoryBarrier();
+        return file.HasPageClaim = _releaseCount == 0 && (shares is null || IsClaimed(file.Ino));
     }
 
     private bool IsClaimed(ulong ino)

@@ -111,6 +111,9 @@ internal sealed class OpenFile
     /// <summary>Windows may hold modified pages for it.</summary>
     public bool MayHaveDirtyPages => MayMap && (MayWriteData || _rare?.Views?.HasWriter == true);
 
+    /// <summary>Every later release of its file sees <see cref="MayHaveDirtyPages"/>, on any node.</summary>
+    public bool HasPageClaim { get; set; }
+
     /// <summary>A writeback of its file was refused, and no flush through it has reported that.</summary>
     public bool HasLostWrite
     {
