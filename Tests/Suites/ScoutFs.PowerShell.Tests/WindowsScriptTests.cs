@@ -16,7 +16,7 @@ internal sealed class WindowsScriptTests
     // The pages with PowerShell code.
     private const string Guides = """
         'tutorials/first-volume-windows', 'how-to/install-windows', 'how-to/monitor', 'how-to/prepare-disks',
-        'how-to/share-over-smb', 'how-to/use-powershell'
+        'how-to/share-over-smb', 'how-to/use-powershell', 'tutorials/archive-on-windows'
         """;
 
     // Commands that only Windows has.
@@ -83,7 +83,8 @@ internal sealed class WindowsScriptTests
     {
         // CheckInstallFolder.ps1 defines Test-Open; -DeleteKey and -Type come from providers of Windows.
         string[] wrappers = ["Invoke-ScoutFs", "Start-ScoutFs", "Invoke-Archiver", "Invoke-SelfTest"];
-        string[] others = [.. WindowsCommands.Split(), .. wrappers, "dotnet", "scoutfs", "Test-Open"];
+        string[] programs = ["dotnet", "scoutfs", "scoutfs-archiver"];
+        string[] others = [.. WindowsCommands.Split(), .. wrappers, .. programs, "Test-Open"];
         _shell.Set("calls", Calls().Where(call => !others.Contains(call.GetCommandName())).ToArray());
         var faults = _shell.Run("""
             foreach ($call in $calls) {
@@ -121,7 +122,7 @@ internal sealed class WindowsScriptTests
         string[] sections = File.ReadAllText(Path.Combine(Shell.Repository, "docs/reference/archiver-commands.md"))
             .Split("### scoutfs-archiver ");
         Assert.That(LinesOf("Invoke-Archiver"), Is.Not.Empty);
-        foreach (string[] line in LinesOf("Invoke-Archiver"))
+        foreach (string[] line in LinesOf("Invoke-Archiver").Concat(LinesOf("scoutfs-archiver")))
         {
             string section = sections.Single(text => text.StartsWith(line[0] + "\n", StringComparison.Ordinal));
             foreach (string option in line.Where(word => word.StartsWith('-')))
