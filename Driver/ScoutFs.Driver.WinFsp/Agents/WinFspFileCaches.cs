@@ -45,7 +45,7 @@ internal sealed class WinFspFileCaches(
     public async ValueTask InvalidateAsync(ulong ino, ulong offset, ulong length, Func<ValueTask<bool>> step)
     {
         // The agent's own pages are not written while a part of the file is offline, because that needs a recall.
-        if (agent is { MayHaveDirtyPages: true, HasQueriedSize: true, HasReadPages: true }
+        if (agent is { IsProbablyMappedForWriting: true }
             && (await fs.GetAttributesAsync(ino, default)).Item.OfflineBlocks != 0UL)
         {
             return;

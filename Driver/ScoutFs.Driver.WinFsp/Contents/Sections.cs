@@ -105,8 +105,8 @@ internal sealed class Sections : IDisposable
     {
         return EndAsync(() => ino is { } one ? _open.ListOf(one).FindAll(IsLeft) : _open.FindAll(IsLeft), FlushTimeout);
 
-        bool IsLeft(OpenFile file) => file.MayHaveDirtyPages
-            && (file.HasNoHandle || (file == agent && file is { HasQueriedSize: true, HasReadPages: true }));
+        bool IsLeft(OpenFile file) =>
+            (file.HasNoHandle && file.MayHaveDirtyPages) || (file == agent && file.IsProbablyMappedForWriting);
     }
 
     /// <summary>Called after an open was removed from the table.</summary>

@@ -111,6 +111,9 @@ internal sealed class OpenFile
     /// <summary>Windows may hold modified pages for it.</summary>
     public bool MayHaveDirtyPages => MayMap && (MayWriteData || _rare?.Views?.HasWriter == true);
 
+    /// <summary>It may have dirty pages, and shows both signs of a view: a size query and a read of pages.</summary>
+    public bool IsProbablyMappedForWriting => HasQueriedSize && HasReadPages && MayHaveDirtyPages;
+
     /// <summary>Every later release of its file sees <see cref="MayHaveDirtyPages"/>, on any node.</summary>
     public bool HasPageClaim { get; set; }
 

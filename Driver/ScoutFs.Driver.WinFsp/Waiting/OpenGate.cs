@@ -78,7 +78,7 @@ internal sealed class OpenGate(
     /// <summary>Whether the driver may write modified pages for an open, as it does before an overwrite.</summary>
     public bool CausesWriteback(OpenFile file, in OpenRequest request) =>
         request.Overwrites && PathParts.StreamOf(request.Path).IsEmpty && open.HasOther(file, static (other, _) =>
-            other is { Stream: null, HasQueriedSize: true, HasReadPages: true, MayHaveDirtyPages: true });
+            other is { Stream: null, IsProbablyMappedForWriting: true });
 
     /// <summary>Whether a request for a path, or for one below it, waits for a recall.</summary>
     public bool IsRecalling(string path) => recalls.All.Any(request => open.IsAtOrBelow(request.File, path));
