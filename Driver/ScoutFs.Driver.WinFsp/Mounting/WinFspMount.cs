@@ -318,7 +318,10 @@ public sealed class WinFspMount : IAsyncDisposable
         string others = used.Count > 1
             ? string.Create(CultureInfo.InvariantCulture, $"and {used.Count - 1} more are")
             : "is";
-        return $"{used[0].Path} {others} open in {string.Join(", ", programs)}.";
+        string waiting = _operations.ListParked().FirstOrDefault() is { } parked
+            ? $" An open of {parked.Path} waits for a recall."
+            : "";
+        return $"{used[0].Path} {others} open in {string.Join(", ", programs)}.{waiting}";
     }
 
     /// <summary>Unmounts the drive; applications that still use it get errors. All waits are canceled first, because

@@ -213,9 +213,12 @@ internal sealed class WinFspOperations : IDisposable
         // The unmount would discard these pages. It is possible once the file is online.
         foreach (var file in files.FindAll(file => !Sections.IsInUse(file) && Gate.WouldWritebackWait(file)))
             _waiters.Ask(file.Ino);
-        var parked = _waiters.All.Where(static wait => wait.Requester.IsParked).Select(static wait => wait.File);
-        return [.. files.Where(file => Sections.IsInUse(file) || Gate.WouldWritebackWait(file)), .. parked];
+        return [.. files.Where(file => Sections.IsInUse(file) || Gate.WouldWritebackWait(file)), .. ListParked()];
     }
+
+    /// <summary>Lists the opens that wait on the wait volume.</summary>
+    public IEnumerable<OpenFile> ListParked() =>
+        _waiters.All.Where(static wait => wait.Requester.IsParked).Select(static wait => wait.File);
 
     /// <summary>Whether Windows may hold modified pages of any mapped file.</summary>
     public bool MayHaveDirtyPages() =>

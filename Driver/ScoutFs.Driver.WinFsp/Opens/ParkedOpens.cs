@@ -63,17 +63,9 @@ internal sealed class ParkedOpens(
         }
 
         var findPath = binder.Track(request, found);
-        var file = new OpenFile
-        {
-            Ino = open.FindHolder(open.KeyOf(request.Path))?.Ino ?? found.Ino,
-            Path = request.Path,
-            Granted = request.Granted,
-            ProcessId = request.ProcessId,
-            NeverRecalls = request.Options.HasFlag(OpenOptions.NeverRecalls),
-        };
-        var error = file.Ino == found.Ino ? FsError.None : await WaitAsync(file, request, default);
-        file.Ino = found.Ino;
-        error = error != FsError.None ? error : await WaitAsync(file, request, found.Item);
+        ulong holder = open.FindHolder(open.KeyOf(request.Path))?.Ino ?? found.Ino;
+        var error = holder == found.Ino ? FsError.None : await WaitAsync(holder, request, default);
+        error = error != FsError.None ? error : await WaitAsync(found.Ino, request, found.Item);
         var path = error is FsError.None or FsError.NotFound or FsError.Stale
             ? await findPath(waiters.Ending)
             : StatusMap.Of(error);
@@ -111,8 +103,16 @@ internal sealed class ParkedOpens(
         return error == FsError.Cancelled ? FsError.NotFound : error;
     }
 
-    private async Task<FsError> WaitAsync(OpenFile file, OpenRequest request, InodeItem before)
+    private async Task<FsError> WaitAsync(ulong ino, OpenRequest request, InodeItem before)
     {
+        var file = new OpenFile
+        {
+            Ino = ino,
+            Path = request.Path,
+            Granted = request.Granted,
+            ProcessId = request.ProcessId,
+            NeverRecalls = request.Options.HasFlag(OpenOptions.NeverRecalls),
+        };
         long start = time.GetTimestamp();
         var allowed = policy.FindRequester(file);
         var requester = allowed ?? new([file.ProcessId], FastRecall);
