@@ -37,7 +37,8 @@ internal sealed class IdMapUpkeep(
     private readonly AsyncMutex _applying = new();
     private readonly AsyncMutex _reading = new();
 
-    private (StoredSettings? Stored, IdSettings Settings, DirectoryIds Directory)? _applied;
+    private (StoredSettings Stored, IdSettings Settings)? _parsed;
+    private (IdSettings Settings, DirectoryIds Directory)? _applied;
 
     // Null while the volume does not use the directory.
     private volatile DirectoryRead? _read;
@@ -113,8 +114,9 @@ internal sealed class IdMapUpkeep(
                     return [];
                 },
                 cancellationToken);
-            var old = _applied?.Settings;
-            var settings = _applied?.Stored?.IsSameAs(stored) == true ? old! : IdSettings.Read(stored);
+            if (_parsed?.Stored.IsSameAs(stored) != true)
+                _parsed = (stored, IdSettings.Read(stored));
+            var (old, settings) = (_applied?.Settings, _parsed!.Value.Settings);
             if (!settings.Source.UsesDirectory)
                 _read = null;
             var directory = settings.Source.UsesDirectory ? _read?.Ids : DirectoryIds.None;
@@ -131,7 +133,7 @@ internal sealed class IdMapUpkeep(
                 ids.Set(settings, directory);
             if (isChanged && old is not null)
                 log.IdMapApplied(settings.Table.Length, settings.Source.Text);
-            _applied = (isComplete ? stored : null, settings, directory);
+            _applied = (settings, directory);
             return isComplete;
         }
         catch (VolumeException exception)
