@@ -60,6 +60,37 @@ internal sealed class ArchiveCallTests : DriveFixture
     }
 
     [Test]
+    public async Task Release_ThroughAHandleThatHasReadTheFile_Succeeds()
+    {
+        Write(@"X:\f", new string('x', 4096));
+        ulong version = await VersionAsync(await InoAsync("f"));
+        await Task.Yield();
+        var file = Open(@"X:\f", ReadWrite, flags: OpenFlags.OpenNoRecall);
+        Expect(Calls.ReadFile(file, new byte[Stat(file).Size], out _, 0));
+        Assert.That(Call(file, ControlFunction.Release, [0, 4096, version]), Is.EqualTo(NtStatus.Success));
+    }
+
+    [Test]
+    public async Task Store_ThroughAViewOfTheReleasingHandle_IsWrittenAfterARecall()
+    {
+        Write(@"X:\f", "old text");
+        ulong ino = await InoAsync("f"), version = await VersionAsync(ino);
+        await Task.Yield();
+        var file = Open(@"X:\f", ReadWrite, flags: OpenFlags.OpenNoRecall);
+        Assert.That(Kernel.Map(file, out var view).Status | view!.Read(0, 1, out _), Is.Zero);
+
+        // The engine alone releases, as it does if Windows has not acted on the notification in time.
+        Assert.That(view.Write(0, Name("new")), Is.Zero);
+        Assert.That(await Fs.ReleaseAsync(ino, 0, 4096, version, None), Is.EqualTo(FsError.None));
+        var flush = Kernel.Activity.Start(() => Assert.That(view.Flush(), Is.Zero));
+        _ = await WaitersAsync(1);
+        _ = await Fs.StageAsync(ino, 0, Name("old text"), version, None);
+
+        await flush;
+        Assert.That(Read(@"X:\f"), Is.EqualTo("new text"));
+    }
+
+    [Test]
     public async Task Mapping_ThatBeginsDuringARelease_WaitsForIt()
     {
         Write(@"X:\f", "old");
