@@ -22,6 +22,10 @@ public sealed class NameMap
     private const int PrivateArea = 0xf000;
     private const int SurrogateBytes = 3;
 
+    // No mapping changes these, except at the end of a name.
+    private static readonly SearchValues<char> Unmapped =
+        SearchValues.Create(" ()+,-.0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz");
+
     private readonly char[] _toPrivate = new char[128];
     private readonly byte[] _fromPrivate = new byte[256];
     private readonly char _lastSpace;
@@ -106,6 +110,8 @@ public sealed class NameMap
     /// <returns>Bytes written; 0 if no on-disk name maps to this Windows name.</returns>
     public int Encode(ReadOnlySpan<char> spelling, Span<byte> target)
     {
+        if (spelling is [.., not ('.' or ' ')] && !spelling.ContainsAnyExcept(Unmapped))
+            return Ascii.FromUtf16(spelling, target, out int length) == OperationStatus.Done ? length : 0;
         int bytes = 0;
         bool hasEscapes = false;
         for (int i = 0; i < spelling.Length;)

@@ -27,16 +27,10 @@ internal sealed class ItemNode
     public int IndexFor(in ItemKey key)
     {
         int low = 1;
-        int high = Count;
-        while (low < high)
-        {
-            int middle = (low + high) >>> 1;
-            if (ItemKey.Compare(Keys[middle], key) <= 0)
-                low = middle + 1;
-            else
-                high = middle;
-        }
-
+        while (low + ItemPage.Stride < Count && ItemKey.Compare(Keys[low + ItemPage.Stride - 1], key) <= 0)
+            low += ItemPage.Stride;
+        while (low < Count && ItemKey.Compare(Keys[low], key) <= 0)
+            low++;
         return low - 1;
     }
 

@@ -73,6 +73,9 @@ internal sealed class ItemPage
     /// <summary>Entries in a full page.</summary>
     public const int Capacity = 64;
 
+    /// <summary>The step of the first pass of a search, which is the square root of the capacity.</summary>
+    public const int Stride = 8;
+
     private const int ValueGranuleBytes = 512;
 
     /// <summary>Entries, the first <see cref="Count"/> of them in use.</summary>
@@ -138,15 +141,12 @@ internal sealed class ItemPage
         // Fast path: new inodes, directory entries and index items arrive in ascending order.
         if (high > 0 && ItemKey.Compare(Slots[high - 1].Key, key) < 0)
             return high;
-        while (low < high)
-        {
-            int middle = (low + high) >>> 1;
-            if (ItemKey.Compare(Slots[middle].Key, key) < 0)
-                low = middle + 1;
-            else
-                high = middle;
-        }
 
+        // Unlike a binary search, these loops let the processor overlap its cache misses.
+        while (low + Stride < high && ItemKey.Compare(Slots[low + Stride - 1].Key, key) < 0)
+            low += Stride;
+        while (low < high && ItemKey.Compare(Slots[low].Key, key) < 0)
+            low++;
         return low;
     }
 
