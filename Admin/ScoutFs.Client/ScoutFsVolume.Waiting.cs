@@ -62,6 +62,28 @@ public sealed partial class ScoutFsVolume
         return _archive.CallAsync(_archive.ExtendWaitsAsync, request, cancellationToken);
     }
 
+    /// <summary>Lists the calls on all nodes that wait for free space, and answers them.</summary>
+    /// <remarks>Applications wait only while an agent calls this in a loop. It returns after a new demand, or within 2
+    /// seconds.</remarks>
+    /// <param name="outlook">The answer, which lasts for 20 seconds or until the call is canceled.</param>
+    /// <param name="lastId">The last demand to which an answer applies that ends its wait.</param>
+    /// <param name="recallBytes">Space that this agent needs for its recalls, which other agents may free.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public async Task<IReadOnlyList<SpaceDemand>> PollSpaceDemandsAsync(
+        SpaceOutlook outlook, ulong lastId = 0, long recallBytes = 0, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(recallBytes);
+        var request = new SpaceDemandsRequest
+        {
+            Outlook = (Cluster.Grpc.Archive.SpaceOutlook)outlook,
+            LastId = lastId,
+            RecallBytes = (ulong)recallBytes,
+        };
+        var reply = await _archive.CallAsync(_archive.PollSpaceDemandsAsync, request, cancellationToken);
+        return [.. reply.Demands.Select(
+            static demand => new SpaceDemand { Id = demand.Id, Ino = demand.Ino, Bytes = (long)demand.Bytes })];
+    }
+
     /// <summary>Fails the operations that are blocked on a file, for example when the archive is unreadable.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="errno">The Linux errno that they fail with; the default is 5 (EIO).</param>

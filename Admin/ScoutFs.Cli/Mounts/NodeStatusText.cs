@@ -94,6 +94,17 @@ internal static class NodeStatusText
             yield return ("scrub", ScrubText.LineOf(scrub));
         if (activity.WaitingForData > 0)
             yield return ("waiting", $"{Count(activity.WaitingForData)} operations are waiting for offline data");
+        foreach (var call in status.SpaceWaiters)
+        {
+            long seconds = Math.Max(0, now.ToUnixTimeMilliseconds() - call.SinceMs) / 1000;
+            yield return ("waiting", string.Create(
+                CultureInfo.InvariantCulture,
+                $"{call.Program} (process {call.ProcessId}) has waited {seconds} s for {Size(call.Bytes)} of free "
+                + $"space, for inode {call.Ino}. {call.Reason}"));
+        }
+
+        if (status.SpaceRefusal.Length > 0)
+            yield return ("full", status.SpaceRefusal);
         if (status.Space is not { TotalDataBytes: > 0 } space)
             yield break;
         yield return ("free", $"{Size(space.FreeDataBytes)} of {Size(space.TotalDataBytes)}");
@@ -175,6 +186,7 @@ internal static class NodeStatusText
         writer.WriteNumber("written_bytes", activity.WrittenBytes);
         writer.WriteNumber("commits", activity.Commits);
         writer.WriteNumber("waiting_for_data", activity.WaitingForData);
+        WriteSpaceWaits(writer, status);
         writer.WriteStartObject("options");
         foreach (var (name, value) in status.Options)
             writer.WriteString(name, value);
@@ -190,6 +202,28 @@ internal static class NodeStatusText
         }
 
         writer.WriteEndObject();
+    }
+
+    private static void WriteSpaceWaits(Utf8JsonWriter writer, NodeStatus status)
+    {
+        if (status.SpaceRefusal.Length > 0)
+            writer.WriteString("space_refusal", status.SpaceRefusal);
+        if (status.SpaceWaiters.Count == 0)
+            return;
+        writer.WriteStartArray("space_waiters");
+        foreach (var call in status.SpaceWaiters)
+        {
+            writer.WriteStartObject();
+            writer.WriteNumber("ino", call.Ino);
+            writer.WriteNumber("bytes", call.Bytes);
+            writer.WriteNumber("since_ms", call.SinceMs);
+            writer.WriteNumber("process_id", call.ProcessId);
+            writer.WriteString("program", call.Program);
+            writer.WriteString("reason", call.Reason);
+            writer.WriteEndObject();
+        }
+
+        writer.WriteEndArray();
     }
 
     private static void Write(Utf8JsonWriter writer, KernelStatus kernel)

@@ -22,8 +22,12 @@ public sealed partial class LeaderChannel : IChangeNotices
         lock (_mutex)
         {
             // A write under a lock that the mount holds must not wait for an election.
-            if (!_session.IsOpen || _link is not { } link || !link.Features.HasFlag(LinkFeatures.Notices))
+            if (!_session.IsOpen || _link is not { } link)
                 return true;
+
+            // No agent of another node will answer while this leader lasts.
+            if (!link.Features.HasFlag(LinkFeatures.Notices))
+                return notice.Kind != NoticeKind.SpaceWanted;
             var wire = new WireNotice { Ino = notice.Ino, Size = notice.SizeBytes, Kind = (byte)notice.Kind };
             _ = _session.Request(WireCommand.Notice, Disk.Bytes(in wire), call = new PendingCall());
             link.NotifyFrames();

@@ -2,6 +2,7 @@ using System;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.Callers;
+using ScoutFs.Driver.Fuse.PageCache;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
@@ -44,6 +45,8 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
                 pages.Sizes.SetAnsweredWrite(file);
             buffered?.OnBegun(wanted);
             outcome = await PlaceAsync(request, file, sizeBytes);
+            if (outcome.Error == FsError.NoSpace)
+                outcome = await PlaceWhenFreeAsync(request, file, sizeBytes);
             buffered?.OnEnded();
         }
 
@@ -87,6 +90,16 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         var error = await entered;
         file.Buffered?.SetWaiting(false);
         return error == FsError.None;
+    }
+
+    private async ValueTask<Outcome> PlaceWhenFreeAsync(FuseRequest request, OpenFileState file, ulong sizeBytes)
+    {
+        var outcome = default(Outcome);
+        var error = await fs.RetryWhenFreeAsync(
+            request,
+            request.Arguments<FuseWriteIn>().Length,
+            async () => (outcome = await PlaceAsync(request, file, sizeBytes)).Error);
+        return outcome with { Error = error };
     }
 
     // For an append the kernel states the size that it has cached as the offset.

@@ -164,14 +164,9 @@ internal sealed class StandaloneKernelCaches(FileSystem fs, FuseNotifier notifie
     }
 
     /// <inheritdoc/>
-    public ValueTask<(FsError Error, int Written)> WriteAsync(FuseRequest request, ulong sizeBytes)
-    {
-        var wanted = request.Arguments<FuseWriteIn>();
-        var bytes = request.Payload[..(int)wanted.Length];
-        bool clearsSetId = (wanted.WriteFlags & FuseWriteIn.KillSetId) != 0;
-        return fs.WriteAsync(
-            request.Header.Node, wanted.Offset, bytes, isAppend: false, clearsSetId, request.Interrupted);
-    }
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<(FsError Error, int Written)> WriteAsync(FuseRequest request, ulong sizeBytes) =>
+        await PutAsync(request) is { Error: not FsError.NoSpace } done ? done : await PutWhenFreeAsync(request);
 
     /// <inheritdoc/>
     public void OnWriteIncomplete(FuseRequest request)
@@ -207,4 +202,21 @@ internal sealed class StandaloneKernelCaches(FileSystem fs, FuseNotifier notifie
     /// <inheritdoc/>
     public ValueTask<(FsError Error, InodeItem Item)> SyncOtherNodesAsync(ulong ino, CancellationToken interrupted) =>
         default;
+
+    private ValueTask<(FsError Error, int Written)> PutAsync(FuseRequest request)
+    {
+        var wanted = request.Arguments<FuseWriteIn>();
+        var bytes = request.Payload[..(int)wanted.Length];
+        bool clearsSetId = (wanted.WriteFlags & FuseWriteIn.KillSetId) != 0;
+        return fs.WriteAsync(
+            request.Header.Node, wanted.Offset, bytes, isAppend: false, clearsSetId, request.Interrupted);
+    }
+
+    private async ValueTask<(FsError Error, int Written)> PutWhenFreeAsync(FuseRequest request)
+    {
+        (FsError Error, int Written) last = default;
+        var error = await fs.RetryWhenFreeAsync(
+            request, request.Arguments<FuseWriteIn>().Length, async () => (last = await PutAsync(request)).Error);
+        return (error, last.Written);
+    }
 }

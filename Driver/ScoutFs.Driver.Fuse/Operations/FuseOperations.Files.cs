@@ -235,20 +235,27 @@ internal sealed partial class FuseOperations
 
         _kernelCaches.OnPagesDiscarded(request.Header.Node);
         bool keepsSize = (wanted.Mode & KeepSize) != 0;
-        var error = (wanted.Mode & ~KeepSize) switch
+        var error = await RunAsync();
+        if (error == FsError.NoSpace && (wanted.Mode & PunchHole) == 0)
         {
-            0 => await _fs.FallocateAsync(
-                request.Header.Node, wanted.Offset, wanted.Length, keepsSize, request.Interrupted),
-            PunchHole when keepsSize => await ClearAsync(request, wanted, keepsBlocks: false),
-            ZeroRange => await ClearAsync(request, wanted, keepsBlocks: true),
-            _ => FsError.Unsupported,
-        };
+            ulong holes = await _fs.CountHolesAsync(
+                request.Header.Node, wanted.Offset, wanted.Offset + wanted.Length, request.Interrupted);
+            error = await _fs.RetryWhenFreeAsync(request, holes * FormatConstants.SmallBlockBytes, RunAsync);
+        }
 
         // As after writeback, the kernel's own invalidation of st_blocks can lose a race with a GETATTR.
         _caches.DropAttributes(request.Header.Node);
         request.Reply(error);
         if (request.Errno == 0 && !keepsSize)
             await _kernelCaches.ReportExtensionAsync(request.Header.Node, wanted.Offset + wanted.Length);
+
+        ValueTask<FsError> RunAsync() => (wanted.Mode & ~KeepSize) switch
+        {
+            0 => _fs.FallocateAsync(request.Header.Node, wanted.Offset, wanted.Length, keepsSize, request.Interrupted),
+            PunchHole when keepsSize => ClearAsync(request, wanted, keepsBlocks: false),
+            ZeroRange => ClearAsync(request, wanted, keepsBlocks: true),
+            _ => new(FsError.Unsupported),
+        };
     }
 
     // Deferred mmap writeback is applied first, as for any write.

@@ -56,9 +56,19 @@ internal sealed class MappedHoles(FileSystem fs)
         if (wanted.Length > Environment.SystemPageSize)
             return true;
         return await _calls.IdentifyAsync(thread, IsPageFault)
-            && (await fs.CheckFreeSpaceAsync(owed + holes, request.Interrupted) == FsError.NoSpace
-                || await fs.FallocateAsync(ino, wanted.Offset, end - wanted.Offset, true, request.Interrupted)
-                    == FsError.NoSpace);
+            && !await TryAllocateAsync(request, wanted.Offset, end, owed + holes);
+    }
+
+    private async ValueTask<bool> TryAllocateAsync(FuseRequest request, ulong offset, ulong end, ulong blocks)
+    {
+        return await AllocateAsync() != FsError.NoSpace
+            || await fs.RetryWhenFreeAsync(request, blocks * FormatConstants.SmallBlockBytes, AllocateAsync)
+                is not (FsError.NoSpace or FsError.Cancelled);
+
+        async ValueTask<FsError> AllocateAsync() =>
+            await fs.CheckFreeSpaceAsync(blocks, request.Interrupted) == FsError.NoSpace
+                ? FsError.NoSpace
+                : await fs.FallocateAsync(request.Header.Node, offset, end - offset, true, request.Interrupted);
     }
 
     private async ValueTask<bool> HasFreeAsync(ulong blocks, FuseRequest request) => blocks <= fs.GrantedDataBlocks

@@ -41,6 +41,7 @@ internal sealed class FileContents(
     WindowsMetadataCache metadata,
     OpenFiles open,
     RecallWaiters recalls,
+    Allocations space,
     WinFspEvents events,
     Recalls recalling,
     FileStats stats,
@@ -53,6 +54,7 @@ internal sealed class FileContents(
     private readonly WindowsMetadataCache _metadata = metadata;
     private readonly OpenFiles _open = open;
     private readonly RecallWaiters _recalls = recalls;
+    private readonly Allocations _space = space;
     private readonly WinFspEvents _events = events;
     private readonly Recalls _recalling = recalling;
     private readonly FileStats _stats = stats;
@@ -172,9 +174,9 @@ internal sealed class FileContents(
         // Applications expect a complete write or an error, but the engine can stop between chunks.
         bool isAppend = (mode & WriteMode.Appends) != 0;
         if (!keepsSize && source.Length > WriteOperation.MaxBytes)
-            error = await ReserveAsync(file.Ino, isAppend ? null : offset, (ulong)source.Length, cancellationToken);
+            error = await ReserveAsync(file, isAppend ? null : offset, (ulong)source.Length, cancellationToken);
         if (error == FsError.None && _options.IsCached && mode == WriteMode.None)
-            error = await FillGapAsync(file.Ino, offset, cancellationToken);
+            error = await FillGapAsync(file, offset, cancellationToken);
         int written = 0;
         ulong newEnd = 0;
         var after = default(InodeItem);
@@ -186,11 +188,15 @@ internal sealed class FileContents(
             var left = source[written..];
             (error, int more, after) = await _fs.WritePieceAsync(
                 file.Ino, at, left, isAppend, true, flags, cancellationToken);
+            if (error == FsError.NoSpace && !keepsSize)
+                (error, more, after) = await WriteWhenFreeAsync(file, at, left, isAppend, cancellationToken);
             if (error == FsError.None)
                 _metadata.KeepAfterChange(file.Ino, after.Version, after.Mode);
             if (error == FsError.Offline && _recalling.FindRequester(file, isWriteback: keepsSize) is { } requester)
             {
                 (error, more) = await WriteFromArchiveOnAsync(file, requester, at, left, isAppend, cancellationToken);
+                if (error == FsError.NoSpace && !keepsSize)
+                    (error, more, _) = await WriteWhenFreeAsync(file, at, left, isAppend, cancellationToken);
                 if (error == FsError.None)
                     (error, after) = await _fs.GetAttributesAsync(file.Ino, cancellationToken);
             }
@@ -249,8 +255,8 @@ internal sealed class FileContents(
         else if (error == FsError.None && size > item.Size && (_options.IsCached || file.MayMap))
         {
             // Allocate now: cached and mapped data is written back when the application cannot be told of an error.
-            error = await _fs.FallocateAsync(
-                file.Ino, item.Size, size - item.Size, keepsSize: false, cancellationToken);
+            error = await _space.AllocateAsync(
+                file.Ino, item.Size, size - item.Size, keepsSize: false, file.ProcessId, cancellationToken);
             if (error == FsError.None)
                 (error, item) = await _fs.GetAttributesAsync(file.Ino, cancellationToken);
         }
@@ -259,7 +265,11 @@ internal sealed class FileContents(
             // NTFS refuses a size that does not fit. SetEndOfFile would otherwise fail in its second step, which sets
             // the allocation, and leave the new size behind.
             if (size > item.Size)
-                error = await _fs.CheckAllocationAsync(file.Ino, item.Size, size - item.Size, cancellationToken);
+            {
+                error = await _space.CheckAsync(
+                    file.Ino, item.Size, size - item.Size, file.ProcessId, cancellationToken);
+            }
+
             if (error == FsError.None)
                 (error, item) = await _fs.TruncateAsync(file.Ino, size, cancellationToken);
         }
@@ -302,7 +312,7 @@ internal sealed class FileContents(
         if (item.OfflineBlocks == 0UL)
         {
             if (bytes > item.OnlineBlocks * FormatConstants.SmallBlockBytes)
-                error = await _fs.FallocateAsync(file.Ino, 0, bytes, keepsSize: true, cancellationToken);
+                error = await _space.AllocateAsync(file.Ino, 0, bytes, true, file.ProcessId, cancellationToken);
             if (error == FsError.None && InodeAccess.IsRegular(item))
                 error = await _fs.FreePreallocatedAsync(file.Ino, bytes, cancellationToken);
         }
@@ -342,12 +352,13 @@ internal sealed class FileContents(
     // A multi-chunk write allocates its blocks first, so that it cannot run out of space halfway. A null offset means
     // EOF.
     private async ValueTask<FsError> ReserveAsync(
-        ulong ino, ulong? offset, ulong length, CancellationToken cancellationToken)
+        OpenFile file, ulong? offset, ulong length, CancellationToken cancellationToken)
     {
-        var (error, item) = await _fs.GetAttributesAsync(ino, cancellationToken);
+        var (error, item) = await _fs.GetAttributesAsync(file.Ino, cancellationToken);
         return error != FsError.None || item.OfflineBlocks != 0UL
             ? error
-            : await _fs.FallocateAsync(ino, offset ?? item.Size.Value, length, keepsSize: true, cancellationToken);
+            : await _space.AllocateAsync(
+                file.Ino, offset ?? item.Size.Value, length, keepsSize: true, file.ProcessId, cancellationToken);
     }
 
     // Separate methods, because a lambda allocates its closure on every call of the method that contains it.
@@ -366,6 +377,18 @@ internal sealed class FileContents(
         if (error == FsError.None && (file.Granted & AccessRights.WriteData) != 0)
             _recalls.Ask(file.Ino);
         return (error, bytes);
+    }
+
+    private async ValueTask<(FsError Error, int Bytes, InodeItem After)> WriteWhenFreeAsync(
+        OpenFile file, ulong offset, ReadOnlyMemory<byte> source, bool isAppend, CancellationToken end)
+    {
+        (FsError Error, int Bytes, InodeItem After) last = default;
+        var error = await _space.RetryWriteAsync(file.Ino, (ulong)source.Length, file.ProcessId, WriteAsync, end);
+        return last with { Error = error };
+
+        async ValueTask<FsError> WriteAsync() =>
+            (last = await _fs.WritePieceAsync(file.Ino, offset, source, isAppend, true, WriteFlags.NeverWaits, end))
+            .Error;
     }
 
     private async ValueTask<(FsError Error, int Bytes)> WriteMappedAsync(
@@ -403,12 +426,12 @@ internal sealed class FileContents(
             file, requester, range: default, token => _fs.TruncateAsync(file.Ino, size, token), cancellationToken);
 
     // A cached write into a hole could find the volume full when it is written back.
-    private async ValueTask<FsError> FillGapAsync(ulong ino, ulong end, CancellationToken cancellationToken)
+    private async ValueTask<FsError> FillGapAsync(OpenFile writer, ulong end, CancellationToken cancellationToken)
     {
-        var (error, item) = await _fs.GetAttributesAsync(ino, cancellationToken);
+        var (error, item) = await _fs.GetAttributesAsync(writer.Ino, cancellationToken);
         return error == FsError.None && end > item.Size
-            && _open.ListOf(ino).Exists(static file => file is { IsCached: true, MayWriteData: true })
-            ? await ReserveAsync(ino, item.Size, end - item.Size, cancellationToken)
+            && _open.ListOf(writer.Ino).Exists(static file => file is { IsCached: true, MayWriteData: true })
+            ? await ReserveAsync(writer, item.Size, end - item.Size, cancellationToken)
             : error;
     }
 }

@@ -79,8 +79,9 @@ internal sealed class WinFspOperations : IDisposable
         Eas = new FileEas(fs, ids, Stats, Security);
         Mapped = new MappedWrites(fs, options, _open, Events, Sections);
         Dirty = new DirtyPageClaims(fs.Shares, _open, time);
+        var allocations = new Allocations(fs, options, _waiters);
         Contents = new FileContents(
-            fs, options, metadata, _open, _waiters, Events, Recalls, Stats, Streams, Mapped, Dirty);
+            fs, options, metadata, _open, _waiters, allocations, Events, Recalls, Stats, Streams, Mapped, Dirty);
         Lister = new DirectoryLister(fs, names, Stats);
         var planner = new InodePlanner(ids, Security);
         ReparsePoints = new ReparsePoints(
@@ -98,9 +99,9 @@ internal sealed class WinFspOperations : IDisposable
             Security, Closer, binder, Sharing, Sections, linkPaths, Parked);
         Creator = new FileCreator(
             fs, options, names, paths, metadata, _open, streamStore, planner, Opener, binder, RemoteChanges, Sharing,
-            ReparsePoints, linkPaths, Gate);
+            ReparsePoints, linkPaths, Gate, allocations);
         Overwriter = new FileOverwriter(
-            fs, metadata, _open, Stats, streamStore, Streams, Attributes, Sharing, Mapped, ReparsePoints);
+            fs, metadata, _open, Stats, streamStore, Streams, Attributes, Sharing, Mapped, ReparsePoints, allocations);
         Renamer = new FileRenamer(fs, options, names, paths, _open, RemoteChanges, Events, binder, Sharing, Gate);
     }
 

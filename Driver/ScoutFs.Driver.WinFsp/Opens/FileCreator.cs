@@ -11,7 +11,6 @@ using ScoutFs.Driver.WinFsp.Names;
 using ScoutFs.Driver.WinFsp.Primitives;
 using ScoutFs.Driver.WinFsp.Settings;
 using ScoutFs.Driver.WinFsp.Waiting;
-using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Locking;
@@ -36,7 +35,8 @@ internal sealed class FileCreator(
     ShareClaims sharing,
     ReparsePoints reparse,
     LinkPaths links,
-    OpenGate gate)
+    OpenGate gate,
+    Allocations allocations)
 {
     private readonly FileSystem _fs = fs;
     private readonly WinFspOptions _options = options;
@@ -53,6 +53,7 @@ internal sealed class FileCreator(
     private readonly ReparsePoints _reparse = reparse;
     private readonly LinkPaths _links = links;
     private readonly OpenGate _gate = gate;
+    private readonly Allocations _allocations = allocations;
 
     /// <summary>Creates a file, a directory or a stream, and opens it.</summary>
     /// <returns>The file; ObjectNameCollision if the name exists in any case; ObjectNameInvalid if the name cannot be
@@ -151,7 +152,7 @@ internal sealed class FileCreator(
             var claimNew = _sharing.ClaimOnCreation(bits, isDirectory);
             var space = allocatedBytes == 0
                 ? FsError.None
-                : await _fs.CheckFreeSpaceAsync(FileIoContext.BlocksOf(allocatedBytes), cancellationToken);
+                : await _allocations.CheckNewAsync(found.Directory, allocatedBytes, creation.ProcessId, cancellationToken);
             if (space != FsError.None)
                 return StatusMap.Of(space);
             var now = _fs.Now;
@@ -189,7 +190,11 @@ internal sealed class FileCreator(
             var made = found with { Status = NtStatus.Success, Ino = ino, Item = item, Path = path };
             var entry = new VolumeEntry(found.Directory, name[..bytes]);
             if (allocatedBytes != 0)
-                error = await _fs.FallocateAsync(ino, 0, allocatedBytes, keepsSize: true, cancellationToken);
+            {
+                error = await _allocations.AllocateAsync(
+                    ino, 0, allocatedBytes, keepsSize: true, creation.ProcessId, cancellationToken);
+            }
+
             var opened = error != FsError.None
                 ? StatusMap.Of(error)
                 : await _opener.OpenFoundAsync(

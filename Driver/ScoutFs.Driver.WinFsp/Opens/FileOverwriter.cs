@@ -10,7 +10,7 @@ using ScoutFs.Driver.WinFsp.Links;
 using ScoutFs.Driver.WinFsp.Metadata;
 using ScoutFs.Driver.WinFsp.Primitives;
 using ScoutFs.Driver.WinFsp.Security;
-using ScoutFs.Volume.Data;
+using ScoutFs.Driver.WinFsp.Waiting;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Mounting;
@@ -29,7 +29,8 @@ internal sealed class FileOverwriter(
     BasicAttributes basic,
     ShareClaims sharing,
     MappedWrites mapped,
-    ReparsePoints reparse)
+    ReparsePoints reparse,
+    Allocations allocations)
 {
     private readonly FileSystem _fs = fs;
     private readonly WindowsMetadataCache _metadata = metadata;
@@ -41,6 +42,7 @@ internal sealed class FileOverwriter(
     private readonly ShareClaims _sharing = sharing;
     private readonly MappedWrites _mapped = mapped;
     private readonly ReparsePoints _reparse = reparse;
+    private readonly Allocations _allocations = allocations;
 
     /// <summary>Truncates an open file to zero, and removes its streams and extended attributes.</summary>
     /// <param name="file">The file.</param>
@@ -104,8 +106,8 @@ internal sealed class FileOverwriter(
             {
                 // Before the old data is destroyed.
                 error = InodeAccess.IsRegular(item)
-                    ? await _fs.CheckAllocationAsync(file.Ino, 0, allocatedBytes, cancellationToken)
-                    : await _fs.CheckFreeSpaceAsync(FileIoContext.BlocksOf(allocatedBytes), cancellationToken);
+                    ? await _allocations.CheckAsync(file.Ino, 0, allocatedBytes, file.ProcessId, cancellationToken)
+                    : await _allocations.CheckNewAsync(file.Ino, allocatedBytes, file.ProcessId, cancellationToken);
             }
 
             if (error == FsError.None && !InodeAccess.IsRegular(item))

@@ -147,6 +147,12 @@ internal static class NodeOptionTable
             "interval between scans for orphaned inodes of crashed mounts")
             with { IsChangeable = true, IsSingle = true },
         NodeOption.Number(
+            "space_wait_seconds", 0, 86_400,
+            (options, value) => options.WithEngine(engine => engine with { SpaceWait = TimeSpan.FromSeconds(value) }),
+            options => (ulong)options.Engine.SpaceWait.TotalSeconds,
+            "how long a write to a full volume waits while an archiver makes room")
+            with { IsChangeable = true, IsSingle = true },
+        NodeOption.Number(
             "quorum_heartbeat_timeout_ms", 2000, 60_000,
             (options, value) => options with { HeartbeatTimeoutMs = (int)value },
             options => (ulong)options.HeartbeatTimeoutMs,

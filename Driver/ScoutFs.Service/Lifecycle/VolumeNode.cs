@@ -67,6 +67,7 @@ internal sealed class VolumeNode : IAsyncDisposable
     private IBlockDevice? _meta;
     private int _unmountCount;
     private IFrontEnd? _frontEnd;
+    private SpaceWaitReport? _spaceWaits;
 
     /// <summary>Creates a node that has not started.</summary>
     /// <param name="plan">The devices, mount point and options.</param>
@@ -238,6 +239,7 @@ internal sealed class VolumeNode : IAsyncDisposable
                 throw;
             }
 
+            _spaceWaits = new SpaceWaitReport(node.Fs.SpaceWaits, frontEnd.Statistics, _time, _log);
             Volatile.Write(ref _frontEnd, frontEnd);
             if (frontEnd.Ids is { } ids)
                 node.Mount.AddLoop(ids.RunAsync);
@@ -445,6 +447,8 @@ internal sealed class VolumeNode : IAsyncDisposable
         status.Cluster = ClusterStatus;
         status.IsFrozen = Mount?.IsFrozen ?? false;
         status.Scrub = Scrub?.Summary;
+        status.SpaceWaiters.Add(_spaceWaits?.List() ?? []);
+        status.SpaceRefusal = _spaceWaits?.Notice ?? "";
         (status.State, status.Message) = Condition;
         lock (_lock)
         {

@@ -213,6 +213,9 @@ internal static partial class NodeMessages
         + "device")]
     public static partial void SpaceLow(this ILogger log, string device, string free, string total);
 
+    [LoggerMessage(4113, LogLevel.Error, "The volume is full: {Refusal}")]
+    public static partial void SpaceRefused(this ILogger log, string refusal);
+
     [LoggerMessage(4109, LogLevel.Warning, "{Device} is too small: no files can be created on this volume")]
     public static partial void TooSmall(this ILogger log, string device);
 

@@ -21,6 +21,7 @@ public sealed class ChangeNotices : IChangeNotices
 
     // A notice that timed out. None is sent until it completes, so an unresponsive node delays each node only once.
     private volatile Task _overdue = Task.CompletedTask;
+    private volatile Func<ChangeNotice, Task<bool>>? _frontEnd;
 
     /// <summary>Creates the notices of a mount, which the channel delivers.</summary>
     internal ChangeNotices(Mount mount, IChangeNotices channel, TimeProvider time)
@@ -28,6 +29,7 @@ public sealed class ChangeNotices : IChangeNotices
         _mount = mount;
         _channel = channel;
         _time = time;
+        channel.SetRecipient(ReceiveAsync);
     }
 
     /// <summary>Number of cluster locks that were granted to this mount so far.</summary>
@@ -44,7 +46,7 @@ public sealed class ChangeNotices : IChangeNotices
     public Task<bool> SendAsync(ChangeNotice notice) => _channel.SendAsync(notice);
 
     /// <inheritdoc/>
-    public void SetRecipient(Func<ChangeNotice, Task<bool>> recipient) => _channel.SetRecipient(recipient);
+    public void SetRecipient(Func<ChangeNotice, Task<bool>> recipient) => _frontEnd = recipient;
 
     /// <summary>Returns when the other kernels know of a change, or after 5 seconds.</summary>
     /// <remarks>Recipients may need the inode's cluster lock, so the caller must not keep it.</remarks>
@@ -82,6 +84,14 @@ public sealed class ChangeNotices : IChangeNotices
             if (_mount.Locks.GrantStamp == grantCount)
                 SlotOf(ino) = (ino, WriteGrantOf(ino));
         }
+    }
+
+    private async Task<bool> ReceiveAsync(ChangeNotice notice)
+    {
+        if (notice.Kind is not (NoticeKind.SpaceWanted or NoticeKind.SpaceAnswer))
+            return _frontEnd is { } frontEnd && await frontEnd(notice);
+        await _mount.SpaceWaits.ReceiveAsync(notice);
+        return false;
     }
 
     private ulong WriteGrantOf(ulong ino) => _mount.Locks.WriteGrantOf(LockRange.InodeGroup(ino));

@@ -16,6 +16,9 @@ public sealed partial class FileSystem
     // Direct-mapped cache: a hash of number and version for each inode that is known to have no preallocation.
     private readonly ulong[] _withoutPreallocation = new ulong[1 << 14];
 
+    /// <summary>Lets an application's call wait until an archive agent has made room.</summary>
+    public SpaceWaits SpaceWaits => _mount.SpaceWaits;
+
     /// <summary>The free data blocks that this mount can allocate without the leader.</summary>
     public ulong GrantedDataBlocks
     {

@@ -210,14 +210,18 @@ public sealed partial class FileSystem
             return _mount.Data.Waiters.NextAsync();
     }
 
-    /// <summary>Finds an operation on a file that waits for staging.</summary>
+    /// <summary>Finds an operation on a file that waits for staging or for free space.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="blocksWriters">True to find only a waiter that blocks all other writers of the file.</param>
     /// <returns>The unique ID of the wait, or 0 if there is none.</returns>
     public ulong FindWaiting(ulong ino, bool blocksWriters)
     {
         lock (_mount.Gate)
-            return _mount.Data.Waiters.Find(ino, blocksWriters);
+        {
+            return _mount.Data.Waiters.Find(ino, blocksWriters) is not 0 and ulong id
+                ? id
+                : _mount.SpaceWaits.Find(ino, blocksWriters);
+        }
     }
 
     /// <summary>Fails waiting operations with an error.</summary>

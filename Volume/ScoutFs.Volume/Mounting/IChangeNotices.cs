@@ -20,6 +20,12 @@ public enum NoticeKind : byte
 
     /// <summary>A flock or OFD lock on the file has refused a call, although its holder may have closed it.</summary>
     LockRefused = 4,
+
+    /// <summary>A call on the inode waits for as many free bytes as the notice states; 0: it has ended.</summary>
+    SpaceWanted = 5,
+
+    /// <summary>An agent answers that demand with the <see cref="SpaceOutlook"/> that the notice states.</summary>
+    SpaceAnswer = 6,
 }
 
 /// <summary>A change to state that a kernel uses without asking its filesystem.</summary>

@@ -127,12 +127,16 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         Deferred = new DeferredDeletions(this);
         Orphans = new OrphanScanner(this);
         Runner.Returns = new PendingFrees(this);
+        SpaceWaits = new SpaceWaits(this, dependencies.Notices, dependencies.Time);
         FileSystem = new FileSystem(this, dependencies.DataDevice, dependencies.Shares, dependencies.Time)
         {
             Notices = dependencies.Notices is { } channel ? new ChangeNotices(this, channel, dependencies.Time) : null,
             FileLocks = dependencies.FileLocks,
         };
     }
+
+    /// <summary>The calls that wait until an archive agent has made room.</summary>
+    internal SpaceWaits SpaceWaits { get; }
 
     /// <summary>The filesystem's operations.</summary>
     public FileSystem FileSystem { get; }

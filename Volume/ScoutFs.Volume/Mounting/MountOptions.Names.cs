@@ -19,6 +19,7 @@ public sealed partial record MountOptions
             ("lock_idle_count", Text(LockIdleCount)),
             ("log_merge_wait_timeout_ms", Text(LogMergeWaitTimeout.TotalMilliseconds)),
             ("orphan_scan_delay_ms", Text(OrphanScanDelay.TotalMilliseconds)),
+            ("space_wait_seconds", Text(SpaceWait.TotalSeconds)),
             ("srch_compact_delay_ms", Text(SrchCompactDelay.TotalMilliseconds)),
         ];
     }
@@ -48,6 +49,7 @@ public sealed partial record MountOptions
             "lock_idle_count" => this with { LockIdleCount = small },
             "log_merge_wait_timeout_ms" => this with { LogMergeWaitTimeout = time },
             "orphan_scan_delay_ms" => this with { OrphanScanDelay = time },
+            "space_wait_seconds" => this with { SpaceWait = TimeSpan.FromSeconds(small) },
             "srch_compact_delay_ms" => this with { SrchCompactDelay = time },
             _ => null,
         };

@@ -29,6 +29,9 @@ public sealed partial record MountOptions
     /// <summary>Time between scans for orphans, 100 ms..60 s.</summary>
     public TimeSpan OrphanScanDelay { get; init; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>How long a call waits until an archive agent has made room, 0..24 h.</summary>
+    public TimeSpan SpaceWait { get; init; } = TimeSpan.FromMinutes(30);
+
     /// <summary>Maximum time between commits. A commit starts earlier once nothing has changed for a fifth of this
     /// time.</summary>
     public TimeSpan CommitInterval { get; init; } = TimeSpan.FromSeconds(10);
@@ -82,6 +85,8 @@ public sealed partial record MountOptions
             return $"log_merge_wait_timeout_ms is {LogMergeWaitTimeout.TotalMilliseconds}; it must be 100..60000.";
         if (OrphanScanDelay.TotalMilliseconds is < 100 or > 60_000)
             return $"orphan_scan_delay_ms is {OrphanScanDelay.TotalMilliseconds}; it must be 100..60000.";
+        if (SpaceWait.TotalSeconds is < 0 or > 86_400)
+            return $"space_wait_seconds is {SpaceWait.TotalSeconds}; it must be 0..86400.";
         if (SrchCompactDelay.TotalMilliseconds is < 1000 or > 60_000)
             return $"srch_compact_delay_ms is {SrchCompactDelay.TotalMilliseconds}; it must be 1000..60000.";
         if (ItemCacheBytes < 1 << 20 || BlockCacheBytes < 4 << 20 || DataBufferBytes < 4 << 20)
