@@ -40,6 +40,9 @@ internal sealed class ChangeArchiver(
     /// after a crash.</summary>
     public const int BatchInodes = 200;
 
+    // The same for files above 8 MiB. None of them can be released before all are recorded.
+    private const int LargeBatchInodes = 32;
+
     // Batches that are packed while earlier ones are recorded and tagged, so that node, CPU and store all have work.
     private const int MaxBatchesInFlight = 3;
 
@@ -75,6 +78,9 @@ internal sealed class ChangeArchiver(
 
     /// <summary>Called when a batch has uploaded its data, which is then read back and recorded.</summary>
     public Action? Uploaded { get; init; }
+
+    /// <summary>Called when a store that otherwise works has refused a file.</summary>
+    public Action? StoreFailed { get; init; }
 
     /// <summary>Interlocked: the offline blocks of the files that a mover's instances are recalling.</summary>
     public StrongBox<long> ReservedBlocks { get; init; } = new();
@@ -394,7 +400,7 @@ internal sealed class ChangeArchiver(
             slow = [.. slow.Where(file => !offered.Contains(file.Inode.Ino)), .. now.Where(batch.IsUnchanged)];
         }
 
-        var groups = slow.Chunk(BatchInodes).DefaultIfEmpty([]).ToList();
+        var groups = Group(slow).DefaultIfEmpty([]).ToList();
         foreach (var group in groups)
             await ArchiveWithFastAsync(group, group == groups[^1] ? Uploaded : null);
         return durableAt;
@@ -405,6 +411,12 @@ internal sealed class ChangeArchiver(
             (durableAt, fast) = (Math.Max(durableAt, seq), []);
         }
     }
+
+    // Small files come first and apart, because more of them fit in memory together.
+    private static IEnumerable<InodeDescription[]> Group(List<InodeDescription> files) => files
+        .GroupBy(file => file.Inode.Size > BufferPool.BufferBytes / 2)
+        .OrderBy(sizeClass => sizeClass.Key)
+        .SelectMany(sizeClass => sizeClass.Chunk(sizeClass.Key ? LargeBatchInodes : BatchInodes));
 
     private IReadOnlyList<List<InodeState>> Divide(Batch batch, IEnumerable<InodeDescription> files)
     {
@@ -492,8 +504,9 @@ internal sealed class ChangeArchiver(
             file => packed.ContainsKey(file.Inode.Ino) || (file.Inode.IsFile && !MovesData(file)));
         foreach (var file in isReady[true])
             await ArchiveOneAsync(file, static () => { }, cancellation);
+        int count = settings.CountFor(store.Set.First.Latency, isReady[false].Select(file => file.Inode.Size));
         await UploadPipeline.RunAsync(
-            isReady[false].ToAsyncEnumerable(), settings.ParallelCount, ArchiveOneAsync, allUploaded, cancellation);
+            isReady[false].ToAsyncEnumerable(), count, ArchiveOneAsync, allUploaded, cancellation);
         if (busy is not null && records.Count > 0)
             await busy.Mark(cancellation);
         await AddDirectoriesAsync(records, cancellation);
@@ -546,6 +559,7 @@ internal sealed class ChangeArchiver(
             {
                 // If the probe fails too, the store is down and the batch ends. Otherwise only this file fails.
                 await store.ProbeAsync(fsid, cancellationToken);
+                StoreFailed?.Invoke();
                 await fail(file.Inode.Ino, exception);
             }
         }

@@ -207,11 +207,13 @@ internal sealed class ContentsArchive(IArchiveVolume volume, ArchiveView store, 
         {
             if (readsBack)
             {
-                var before = store.Evidence is null ? null : await CopyEvidence.AssessAsync(
-                    store, copy.Key, copy.IsMapped ? copy.MapKey : null, cancellationToken);
-                string? fault = await FindFaultAsync(copy, written, cancellationToken);
-                if (fault is null && store.Evidence is { } evidence)
-                    await evidence.RecordAsync(copy.Key, before, [copy.Sha256], cancellationToken);
+                if (store.Evidence is not { } evidence)
+                    return await FindFaultAsync(copy, written, cancellationToken);
+                string? fault = null;
+                var read = await evidence.AssessReadAsync(
+                    copy, async () => fault = await FindFaultAsync(copy, written, cancellationToken), cancellationToken);
+                if (fault is null)
+                    await evidence.RecordAsync(copy.Key, read, [copy.Sha256], cancellationToken);
                 return fault;
             }
         }

@@ -72,7 +72,7 @@ internal static class ReadAhead
         Func<T, Memory<byte>, Task> read,
         params Func<T, Memory<byte>, Task>[] consumers)
     {
-        using var ring = BufferPool.Shared.Rent(Slots * stepBytes);
+        using var ring = BufferPool.Shared.Rent(steps.Take(Slots).Count() * stepBytes);
         using var step = steps.GetEnumerator();
         var running = new Queue<(Task Read, Task All)>(Slots);
         Task[] uses = [.. consumers.Select(_ => Task.CompletedTask)];

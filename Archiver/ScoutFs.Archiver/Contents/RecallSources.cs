@@ -16,6 +16,20 @@ internal sealed class RecallSources(ContentsArchive first)
     private readonly Dictionary<ArchiveStore, ContentsArchive> _contents = first.Store.Set.All.ToDictionary(
         store => store, store => store.ForRecall == first.Store ? first : first.ForStore(store.ForRecall));
 
+    /// <summary>It requests only the restores that a store makes within minutes, which are those from tape.</summary>
+    public bool AvoidsFees { get; init; }
+
+    /// <summary>The store that the next read tries first.</summary>
+    public ArchiveStore Preferred => _stores.InReadOrder[0];
+
+    /// <summary>Whether that store has a copy in a cold class.</summary>
+    public async Task<bool> IsColdAsync(CopyRecord copy, CancellationToken cancellationToken)
+    {
+        var store = Preferred;
+        string key = (await _contents[store].FindKeysAsync(copy, cancellationToken))[0];
+        return await store.AssessAsync(key, cancellationToken) is { IsCold: true };
+    }
+
     /// <summary>Reads from the first store that delivers.</summary>
     /// <param name="ino">The file.</param>
     /// <param name="copy">Its copy, which is queued for repair if one store has lost it and another has not.</param>
@@ -50,6 +64,8 @@ internal sealed class RecallSources(ContentsArchive first)
         // The read after the restore may not reach the damaged copy again. A missing one may only await replication.
         async Task RestoreAsync(ArchiveStore cold)
         {
+            if (AvoidsFees && !cold.IsTape)
+                return;
             await _contents[cold].RequestRestoreAsync(copy, cancellationToken);
             foreach (var store in failed)
             {

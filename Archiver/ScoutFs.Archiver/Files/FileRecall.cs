@@ -20,6 +20,9 @@ internal sealed class FileRecall(ContentsRecall recall, int parallelCount) : IFi
     /// <summary>Waits before files on tape are tried again, given the reasons; null: they fail.</summary>
     public Func<IReadOnlyList<StoreException>, CancellationToken, Task>? Wait { get; init; }
 
+    /// <summary>Returns the number of concurrent downloads from the store's latency and their lengths.</summary>
+    public Func<TimeSpan, IEnumerable<ulong>, int> CountFor { get; init; } = (_, _) => parallelCount;
+
     /// <summary>No further files are requested while so much waits.</summary>
     public long WindowBytes { get; init; } = long.MaxValue;
 
@@ -37,7 +40,8 @@ internal sealed class FileRecall(ContentsRecall recall, int parallelCount) : IFi
             double bytes = left.Sum(found => (double)found.Inode.Size);
             for (; bytes < WindowBytes && next.TryDequeue(out var found); bytes += found.Inode.Size)
                 left.Add(found);
-            await new BulkRecall(recall).RecallManyAsync(left, parallelCount, Finish, cancellationToken);
+            int count = CountFor(recall.Sources.Preferred.Latency, left.Select(found => found.Inode.Size));
+            await new BulkRecall(recall).RecallManyAsync(left, count, Finish, cancellationToken);
             left = left.FindAll(found => waiting.ContainsKey(found.Inode.Ino));
             if (left.Count > 0)
                 await Wait!([.. waiting.Values.DistinctBy(cold => cold.Message)], cancellationToken);

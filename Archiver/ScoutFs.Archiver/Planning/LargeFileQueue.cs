@@ -1,8 +1,10 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Sharing;
 
 namespace ScoutFs.Archiver.Planning;
@@ -17,23 +19,32 @@ internal sealed class LargeFileQueue(ChangePositions positions)
     private const int MaxFiles = 10_000;
 
     private readonly Lock _mutex = new();
+    private readonly Signal _changed = new();
 
     // Guarded by _mutex.
     private readonly OrderedDictionary<ulong, Job> _waiting = [];
     private readonly Dictionary<ulong, Job> _running = [];
     private readonly List<ulong> _copiedBusy = [];
-    private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _until;
 
     /// <summary>Completes when <see cref="Take"/> may have a new result.</summary>
-    public Task Changed
+    public Task Changed => _changed.Next;
+
+    /// <summary>Whether a call waits for space to write to a file. Such a file waits here, whatever its size.</summary>
+    public Func<ulong, bool> IsWritten { get; init; } = _ => false;
+
+    /// <summary>Whether no job of some shards is running or ready.</summary>
+    public bool IsIdle(IReadOnlySet<int> shards)
     {
-        get
+        lock (_mutex)
         {
-            lock (_mutex)
-                return _changed.Task;
+            return _running.Count == 0
+                && _waiting.Keys.All(ino => IsWritten(ino) || !shards.Contains(ShardAssignment.ShardOf(ino)));
         }
     }
+
+    /// <summary>Lets the workers look for jobs again.</summary>
+    public void Wake() => _changed.Raise();
 
     /// <summary>Takes over a change if the file needs a large copy or is here already.</summary>
     /// <param name="change">The change.</param>
@@ -44,7 +55,7 @@ internal sealed class LargeFileQueue(ChangePositions positions)
         lock (_mutex)
         {
             var known = _waiting.GetValueOrDefault(change.Ino) ?? _running.GetValueOrDefault(change.Ino);
-            if (known is null && (!isLarge || _waiting.Count >= MaxFiles))
+            if (known is null && (!isLarge || _waiting.Count >= MaxFiles) && !IsWritten(change.Ino))
                 return false;
             if (known is not null && (isBusy || (!known.IsBusy && known.Change.Seq >= change.Seq)))
                 return true;
@@ -53,7 +64,7 @@ internal sealed class LargeFileQueue(ChangePositions positions)
             if (_waiting.GetValueOrDefault(change.Ino) is { } replaced)
                 EndDeferral(replaced, 0);
             _waiting[change.Ino] = new Job(change, isBusy, known is { IsBusy: false } ? known.Until : _until);
-            Signal();
+            Wake();
             return true;
         }
     }
@@ -72,8 +83,8 @@ internal sealed class LargeFileQueue(ChangePositions positions)
                 EndDeferral(done, 0);
             }
 
-            var next = _waiting.Values.FirstOrDefault(
-                job => IsOwn(job) && !_running.ContainsKey(job.Change.Ino) && (job.MayBeOffered || !isForOffer));
+            var next = _waiting.Values.FirstOrDefault(job => IsOwn(job) && !_running.ContainsKey(job.Change.Ino)
+                && !IsWritten(job.Change.Ino) && (job.MayBeOffered || !isForOffer));
             if (next is not null && _waiting.Remove(next.Change.Ino))
                 _running.Add(next.Change.Ino, next);
             return next;
@@ -99,7 +110,7 @@ internal sealed class LargeFileQueue(ChangePositions positions)
                 _copiedBusy.Add(job.Change.Ino);
             EndDeferral(job, durableAt);
             _ = _running.Remove(job.Change.Ino);
-            Signal();
+            Wake();
         }
     }
 
@@ -111,7 +122,7 @@ internal sealed class LargeFileQueue(ChangePositions positions)
             _ = _running.Remove(job.Change.Ino);
             if (!_waiting.TryAdd(job.Change.Ino, job))
                 EndDeferral(job, 0);
-            Signal();
+            Wake();
         }
     }
 
@@ -133,7 +144,7 @@ internal sealed class LargeFileQueue(ChangePositions positions)
         lock (_mutex)
         {
             // The shards may have changed.
-            Signal();
+            Wake();
             _until = until;
             var open = _waiting.Values.Concat(_running.Values).Where(job => !job.IsBusy);
             return open.Select(job => job.Until).Append(until).Min();
@@ -144,12 +155,6 @@ internal sealed class LargeFileQueue(ChangePositions positions)
     {
         if (!job.IsBusy)
             positions.FinishDeferred(job.Change, durableAt);
-    }
-
-    private void Signal()
-    {
-        _changed.SetResult();
-        _changed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 
     /// <summary>A change to archive.</summary>

@@ -29,6 +29,9 @@ internal sealed class RecallQueue(RecallSettings settings)
     /// <summary>The number of recalls in progress.</summary>
     public int RunningCount => _running.Count;
 
+    /// <summary>The files of the recalls in progress.</summary>
+    public IEnumerable<ulong> RunningFiles => _running.Select(running => running.Ino);
+
     /// <summary>Adds a request. Requests for the same piece share one recall.</summary>
     public void Add(RecallRequest request)
     {

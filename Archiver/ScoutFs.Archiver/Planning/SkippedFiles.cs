@@ -44,16 +44,18 @@ internal sealed class SkippedFiles(TimeProvider time)
 
     /// <summary>Starts a pass, and forgets all files if they are due.</summary>
     /// <param name="isUrgent">The volume is nearly full, which shortens the delay to a tenth.</param>
-    public void BeginPass(bool isUrgent)
+    /// <returns>Whether it has forgotten them.</returns>
+    public bool BeginPass(bool isUrgent)
     {
         lock (_words)
         {
             _since ??= time.GetTimestamp();
             var age = time.GetElapsedTime(_since.Value) * (isUrgent ? 10 : 1);
             if (_count >= MinFiles && age < DelayPerFile * _count && age < MaxDelay)
-                return;
+                return false;
             _words.Clear();
             (_count, _since) = (0, null);
+            return true;
         }
     }
 

@@ -1,6 +1,8 @@
 using System;
 using System.Buffers;
 using System.Collections.Generic;
+using System.Numerics;
+using System.Runtime.InteropServices;
 using System.Threading;
 
 namespace ScoutFs.Archiver.Primitives;
@@ -15,10 +17,10 @@ namespace ScoutFs.Archiver.Primitives;
 /// </remarks>
 internal sealed class BufferPool
 {
-    /// <summary>The size of the pooled buffers. Longer ones are allocated for each request.</summary>
+    /// <summary>The size of the largest pooled buffers. Longer ones are allocated for each request.</summary>
     public const int BufferBytes = 16 << 20;
 
-    /// <summary>No optional buffer is granted while this many are in use.</summary>
+    /// <summary>No optional buffer is granted while the bytes of this many such buffers are in use.</summary>
     public const int MaxBuffers = 12;
 
     private const int ReservedForRecalls = 3;
@@ -26,11 +28,14 @@ internal sealed class BufferPool
 
     // Both guarded by _idle. A full collection frees the idle buffers, so that they do not add to the memory of work
     // that needs none, such as that on small files.
-    private readonly Stack<WeakReference<byte[]>> _idle = new();
-    private int _usedCount;
+    private readonly Dictionary<int, Stack<WeakReference<byte[]>>> _idle = [];
+    private long _usedBytes;
 
     /// <summary>The pool of the process.</summary>
     public static BufferPool Shared { get; } = new();
+
+    /// <summary>The memory that the buffer of a transfer of some length takes.</summary>
+    public static int CapacityFor(ulong bytes) => (int)BitOperations.RoundUpToPowerOf2(Math.Min(bytes, BufferBytes));
 
     /// <summary>Returns a buffer that the caller cannot work without. Its contents are undefined.</summary>
     public Rental Rent(int bytes)
@@ -40,12 +45,12 @@ internal sealed class BufferPool
         lock (_idle)
         {
             byte[]? array = null;
-            while (array is null && bytes <= BufferBytes && _idle.TryPop(out var idle))
+            while (array is null && _idle.TryGetValue(LengthOf(bytes), out var same) && same.TryPop(out var idle))
                 _ = idle.TryGetTarget(out array);
 
             // Pinned, because a compaction would need its memory twice.
-            array ??= GC.AllocateUninitializedArray<byte>(Math.Max(bytes, BufferBytes), pinned: true);
-            _usedCount += CountOf(bytes);
+            array ??= GC.AllocateUninitializedArray<byte>(LengthOf(bytes), pinned: true);
+            _usedBytes += array.Length;
             return new Rental(this, array, bytes);
         }
     }
@@ -53,12 +58,12 @@ internal sealed class BufferPool
     /// <summary>Returns an optional buffer, or null if too many are in use.</summary>
     public Rental? TryRent(int bytes, bool isForRecall = false)
     {
-        int limit = isForRecall ? MaxBuffers : MaxBuffers - ReservedForRecalls;
+        int limit = BufferBytes * (isForRecall ? MaxBuffers : MaxBuffers - ReservedForRecalls);
         lock (_idle)
-            return bytes <= MaxSmallBytes || _usedCount + CountOf(bytes) <= limit ? Rent(bytes) : null;
+            return bytes <= MaxSmallBytes || _usedBytes + LengthOf(bytes) <= limit ? Rent(bytes) : null;
     }
 
-    private static int CountOf(int bytes) => ((bytes - 1) / BufferBytes) + 1;
+    private static int LengthOf(int bytes) => Math.Max(bytes, CapacityFor((ulong)bytes));
 
     private void Return(byte[] array, int bytes, bool isReusable)
     {
@@ -71,9 +76,9 @@ internal sealed class BufferPool
 
         lock (_idle)
         {
-            _usedCount -= CountOf(bytes);
-            if (isReusable && array.Length == BufferBytes)
-                _idle.Push(new(array));
+            _usedBytes -= array.Length;
+            if (isReusable && array.Length <= BufferBytes)
+                (CollectionsMarshal.GetValueRefOrAddDefault(_idle, array.Length, out _) ??= new()).Push(new(array));
         }
     }
 

@@ -30,33 +30,40 @@ internal sealed class BulkRecall(ContentsRecall recall)
         Action<RecallOutcome> done,
         CancellationToken cancellationToken)
     {
-        var objects = files.Select(file => (file.Inode, Copy: OfflineCopy.Of(file)))
-            .GroupBy(file => file.Copy?.Key)
-            .OrderBy(same => same.Key, StringComparer.Ordinal);
-        await Parallel.ForEachAsync(objects, Concurrency.Of(parallelCount, cancellationToken), async (same, end) =>
-        {
-            var isWhole = same.OrderBy(file => file.Copy?.Offset).ToLookup(file => file.Copy is { IsMember: true } copy
-                && ContentsRecall.IsAllOffline(file.Inode) && file.Inode.Size == copy.Size);
-            var members = isWhole[true].Select(file => (file.Inode, Copy: file.Copy!));
-            var left = isWhole.Contains(true) ? await RecallMembersAsync([.. members], done, end) : [];
-
-            // If the store fails for one file of an object, it is not asked again for the others.
-            StoreException? failure = null;
-            foreach (ulong ino in left.Concat(isWhole[false].Select(file => file.Inode.Ino)))
-            {
-                var outcome = failure is null ? await TryRecallAsync(ino, end) : new RecallOutcome(ino, 0, failure);
-                failure = outcome.Failure is StoreException { IsLoss: false } outage ? outage : null;
-                done(outcome);
-            }
-        });
+        var objects = files.GroupBy(file => OfflineCopy.Of(file)?.Key).OrderBy(same => same.Key, StringComparer.Ordinal);
+        await Parallel.ForEachAsync(
+            objects,
+            Concurrency.Of(parallelCount, cancellationToken),
+            async (same, end) => await RecallObjectAsync(same, long.MaxValue, done, end));
         await recall.Stores.SaveEvidenceAsync(cancellationToken);
     }
 
-    private async Task<RecallOutcome> TryRecallAsync(ulong ino, CancellationToken cancellationToken)
+    /// <summary>Recalls the files whose copies are in one object, each up to a length.</summary>
+    public async Task RecallObjectAsync(
+        IEnumerable<InodeDescription> files, ulong length, Action<RecallOutcome> done, CancellationToken end)
+    {
+        var isWhole = files.Select(file => (file.Inode, Copy: OfflineCopy.Of(file)))
+            .OrderBy(file => file.Copy?.Offset)
+            .ToLookup(file => file.Copy is { IsMember: true } copy
+                && ContentsRecall.IsAllOffline(file.Inode) && file.Inode.Size == copy.Size);
+        var members = isWhole[true].Select(file => (file.Inode, Copy: file.Copy!));
+        var left = isWhole.Contains(true) ? await RecallMembersAsync([.. members], done, end) : [];
+
+        // If the store fails for one file of an object, it is not asked again for the others.
+        StoreException? failure = null;
+        foreach (ulong ino in left.Concat(isWhole[false].Select(file => file.Inode.Ino)))
+        {
+            var outcome = failure is null ? await TryRecallAsync(ino, length, end) : new RecallOutcome(ino, 0, failure);
+            failure = outcome.Failure is StoreException { IsLoss: false } outage ? outage : null;
+            done(outcome);
+        }
+    }
+
+    private async Task<RecallOutcome> TryRecallAsync(ulong ino, ulong length, CancellationToken cancellationToken)
     {
         try
         {
-            return new RecallOutcome(ino, await recall.RecallAsync(ino, 0, long.MaxValue, cancellationToken), null);
+            return new RecallOutcome(ino, await recall.RecallAsync(ino, 0, length, cancellationToken), null);
         }
         catch (Exception exception) when (exception is StoreException or DamagedCopyException
             or VolumeCallException { Fault: not VolumeFault.Lost })

@@ -23,7 +23,6 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
     private const int ParallelWindows = 4;
     private const ulong BlockBytes = 4096;
 
-    private readonly KeyedLock<(ulong Ino, ulong Window)> _windows = new();
     private readonly MapCache _maps = new();
 
     // Interlocked: the calls of RecallAsync in progress.
@@ -45,11 +44,17 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
     public IArchiveVolume Volume => volume;
 
     /// <summary>The stores that it reads.</summary>
-    public RecallSources Sources { get; } = new(stores);
+    public RecallSources Sources { get; private init; } = new(stores);
+
+    private KeyedLock<(ulong Ino, ulong Window)> Windows { get; init; } = new();
 
     // Each file gets one buffer even beyond the pool's limit, so the first files must leave some for the others.
     private int WindowLimit =>
         Math.Clamp(BufferPool.MaxBuffers / Math.Max(1, Volatile.Read(ref _recallCount)), 1, ParallelWindows);
+
+    /// <summary>An instance that shares each download with this one, and requests no restore that has a fee.</summary>
+    public ContentsRecall ForReadahead() =>
+        new(volume, stores) { Windows = Windows, Sources = new(stores) { AvoidsFees = true } };
 
     /// <summary>Recalls the offline blocks in a range of a file.</summary>
     /// <param name="ino">The file.</param>
@@ -171,13 +176,13 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
             foreach (var wanted in windows)
             {
                 var key = (inode.Ino, WindowOf(wanted[0].Offset));
-                held = _windows.TryEnter(key);
+                held = Windows.TryEnter(key);
                 if (held is null && isOptional)
                     continue;
 
                 // Another call may have staged the window since it was listed.
                 bool isStale = held is null || isOptional || inode.Size > ContentsPiece.MaxBytes;
-                held ??= await _windows.EnterAsync(key, cancellationToken);
+                held ??= await Windows.EnterAsync(key, cancellationToken);
                 ulong end = Math.Min(wanted[^1].End, inode.Size);
                 var parts = isStale ? await ListOfflineAsync(inode, wanted[0].Offset, end, cancellationToken) : wanted;
                 if (parts.Count == 0)

@@ -39,6 +39,9 @@ internal sealed class RecallServer : IDisposable
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan AbsencePause = TimeSpan.FromMilliseconds(50);
 
+    // Many waiters for tape are listed less often, as if they had waited this much longer for each.
+    private static readonly TimeSpan WaitPerFile = TimeSpan.FromMilliseconds(50);
+
     // How long Windows applications wait: enough for a queue of mounts, or for an operator to fetch a cartridge.
     private static readonly TimeSpan TapeTimeout = TimeSpan.FromHours(1);
 
@@ -53,6 +56,9 @@ internal sealed class RecallServer : IDisposable
     private readonly Lock _mutex = new();
     private readonly SemaphoreSlim _changed = new(0);
     private readonly RecallReadahead _readahead;
+    private readonly ReadaheadQueue _ahead;
+    private readonly FolderReadahead? _folders;
+    private readonly RecallSettings _settings;
     private readonly bool _hasTape;
 
     // Limits the steps of recalls that have given up their slot in the queue.
@@ -64,20 +70,22 @@ internal sealed class RecallServer : IDisposable
     // Guarded by _mutex.
     private readonly RecallQueue _queue;
     private CancellationTokenSource? _relist;
-    private TimeSpan? _retryAfter;
+    private (StoreException Last, int Count)? _restoring;
+    private long _lastSinceMs;
 
     // A store is configured as cold, or a recall has needed a restore.
     private volatile bool _hasColdCopies;
 
-    /// <summary>Creates a server for one volume.</summary>
+    /// <summary>Creates a server for one volume. Without the release settings, it reads no folder ahead.</summary>
     public RecallServer(
         IArchiveVolume volume,
         RecallSettings settings,
         ContentsArchive contents,
         MoverReport report,
-        TimeProvider time)
+        TimeProvider time,
+        ReleaseSettings? release = null)
     {
-        _volume = volume;
+        (_volume, _settings) = (volume, settings);
         _recall = new ContentsRecall(volume, contents);
         _hasTape = contents.Store.Set.HasTape;
         _hasColdCopies = contents.Store.Set.All.Any(store => store is { IsCold: true, IsTape: false });
@@ -87,11 +95,15 @@ internal sealed class RecallServer : IDisposable
         _time = time;
         int half = Math.Max(1, settings.ParallelCount / 2);
         _longSteps = new SemaphoreSlim(half);
-        _readahead = new RecallReadahead(_recall, half, (ino, bytes) =>
+        _readahead = new RecallReadahead(_recall, half, OnReadAhead);
+        _ahead = new ReadaheadQueue(_recall.ForReadahead(), settings, OnReadAhead, time) { MustYield = HasOtherReaders };
+        _folders = release is null ? null : new FolderReadahead(volume, _ahead, release, time);
+
+        void OnReadAhead(ulong ino, ulong bytes)
         {
             report.BytesRecalled.Add((long)bytes);
             Space.AddRecalled(ino);
-        });
+        }
     }
 
     /// <summary>Requests for free space, which the releaser serves.</summary>
@@ -112,9 +124,12 @@ internal sealed class RecallServer : IDisposable
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var serving = ServeAsync(ending.Token);
+        var reading = _folders is null
+            ? Task.CompletedTask
+            : Concurrency.RaceAsync([_folders.RunAsync, _ahead.RunAsync], ending.Token);
         try
         {
-            while (await WatchAsync(cancellationToken))
+            while (await WatchAsync(cancellationToken) && !reading.IsFaulted)
             {
                 // Each iteration lists all waiters again.
             }
@@ -123,6 +138,7 @@ internal sealed class RecallServer : IDisposable
         {
             await ending.CancelAsync();
             await serving;
+            _ = await Attempt.CatchAsync(() => reading, exception => exception is OperationCanceledException);
         }
     }
 
@@ -149,8 +165,17 @@ internal sealed class RecallServer : IDisposable
                 ulong piece = program.IsChange ? RecallRequest.ForChange : program.Offset / ContentsPiece.MaxBytes;
                 var request = new RecallRequest(program.Ino, piece, program.Program, program.SinceMs);
                 lock (_mutex)
+                {
                     _queue.Add(request);
+                    _lastSinceMs = Math.Max(_lastSinceMs, program.SinceMs);
+                }
+
                 _ = _changed.Release();
+
+                // A requested recall has no program, and names all files that it wants.
+                if (program is { IsChange: false, Program.Length: > 0 }
+                    && !_settings.Last.Contains(program.Program, StringComparer.OrdinalIgnoreCase))
+                    _folders?.OnWait(request);
             }
 
             return false;
@@ -179,6 +204,12 @@ internal sealed class RecallServer : IDisposable
 
         await Task.WhenAll(running);
         await _readahead.WaitAsync();
+    }
+
+    private bool HasOtherReaders()
+    {
+        lock (_mutex)
+            return _queue.RunningFiles.Any(ino => !_folders!.Serves(ino));
     }
 
     private RecallRequest? Take()
@@ -212,10 +243,11 @@ internal sealed class RecallServer : IDisposable
                 _queue.End(request);
 
                 // Waiters for tape hold no slot. They are listed again soon after all have had their turn.
-                if (_retryAfter is { } delay && _queue.WaitingCount == 0)
+                if (_restoring is var (restore, count) && _queue.WaitingCount == 0)
                 {
-                    _relist?.CancelAfter(delay);
-                    (_relist, _retryAfter) = (null, null);
+                    var waited = _time.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds(_lastSinceMs);
+                    _relist?.CancelAfter(restore.PauseAfter(waited + (count * WaitPerFile)));
+                    (_relist, _restoring) = (null, null);
                 }
             }
 
@@ -452,11 +484,11 @@ internal sealed class RecallServer : IDisposable
                 _report.Warn(failure.Message);
             return true;
         }
-        catch (StoreException exception) when (exception.RetryAfter is { } delay)
+        catch (StoreException exception) when (exception.RetryAfter is not null)
         {
             await ExplainAsync(ino, exception.Message, cancellationToken);
             lock (_mutex)
-                _retryAfter = delay;
+                _restoring = (exception, (_restoring?.Count ?? 0) + 1);
             return true;
         }
         catch (StoreException exception) when (exception.IsCold)

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Primitives;
 
 namespace ScoutFs.Archiver.Recalling;
 
@@ -12,13 +13,17 @@ internal sealed class SpaceRequests
     private const int MaxRecalled = 100_000;
 
     private readonly Lock _mutex = new();
+    private readonly Signal _freed = new();
 
     // Guarded by _mutex.
     private readonly Queue<ulong> _recalled = new();
     private readonly List<(ulong Ino, ulong Blocks)> _held = [];
     private TaskCompletionSource _requested = NewSignal();
-    private TaskCompletionSource _freed = NewSignal();
     private long _exhaustedCount;
+    private int _waitingCount;
+
+    /// <summary>Whether a recall waits for space.</summary>
+    public bool IsWanted => Volatile.Read(ref _waitingCount) > 0;
 
     /// <summary>How often the releaser has found that it cannot free anything, now or soon.</summary>
     public long ExhaustedCount => Interlocked.Read(ref _exhaustedCount);
@@ -86,13 +91,26 @@ internal sealed class SpaceRequests
         }
     }
 
-    /// <summary>Wakes the releaser, and waits until it has freed space or the timeout expires.</summary>
-    public Task RequestAsync(TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
+    /// <summary>Wakes the releaser.</summary>
+    public void Wake()
     {
         lock (_mutex)
-        {
             _ = _requested.TrySetResult();
-            return WaitAsync(_freed.Task, timeout, time, cancellationToken);
+    }
+
+    /// <summary>Wakes the releaser, and waits until it has freed space or the timeout expires.</summary>
+    public async Task RequestAsync(TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
+    {
+        var freed = _freed.Next;
+        Wake();
+        _ = Interlocked.Increment(ref _waitingCount);
+        try
+        {
+            await Signal.WaitAsync(freed, timeout, time, cancellationToken);
+        }
+        finally
+        {
+            _ = Interlocked.Decrement(ref _waitingCount);
         }
     }
 
@@ -100,7 +118,7 @@ internal sealed class SpaceRequests
     public Task WaitForRequestAsync(TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
     {
         lock (_mutex)
-            return WaitAsync(_requested.Task, timeout, time, cancellationToken);
+            return Signal.WaitAsync(_requested.Task, timeout, time, cancellationToken);
     }
 
     /// <summary>Accepts the pending requests.</summary>
@@ -119,21 +137,7 @@ internal sealed class SpaceRequests
     }
 
     /// <summary>Wakes the recalls that wait for space.</summary>
-    public void NotifyFreed()
-    {
-        lock (_mutex)
-        {
-            _freed.SetResult();
-            _freed = NewSignal();
-        }
-    }
+    public void NotifyFreed() => _freed.Raise();
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-    private static async Task WaitAsync(
-        Task signal, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
-    {
-        await signal.WaitAsync(timeout, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        cancellationToken.ThrowIfCancellationRequested();
-    }
 }

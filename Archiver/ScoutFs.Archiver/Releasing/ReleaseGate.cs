@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
@@ -6,6 +7,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
@@ -15,7 +17,7 @@ using ScoutFs.Archiver.Volumes;
 namespace ScoutFs.Archiver.Releasing;
 
 /// <summary>The only code that releases file data. It releases a file only if the required copies of exactly
-/// that version count. For one batch of files; not thread-safe.</summary>
+/// that version count. For one batch of files. Thread-safe.</summary>
 /// <param name="volume">The volume.</param>
 /// <param name="stores">Says which stores are available. What it has read before does not count.</param>
 /// <param name="contents">The first store.</param>
@@ -23,12 +25,18 @@ namespace ScoutFs.Archiver.Releasing;
 internal sealed class ReleaseGate(
     IArchiveVolume volume, CopyCheck stores, ContentsArchive contents, ReplicationBacklog backlog)
 {
-    private readonly HashSet<(ulong Ino, string Sha256)> _verified = [];
+    private readonly ConcurrentDictionary<(ulong Ino, string Sha256), bool> _verified = new();
     private readonly CopyCheck _check = stores.NewRound();
     private readonly CopyCheck _sparing = stores.SparingCold();
 
     // The stores that replication has not caught up with, and the files in each part that they lack.
-    private Dictionary<ArchiveStore, IReadOnlyList<HashSet<ulong>>>? _behind;
+    private SharedLoad<Dictionary<ArchiveStore, IReadOnlyList<HashSet<ulong>>>>? _behind;
+
+    // Interlocked: flags of ReleaseObstacles.
+    private int _obstacles;
+
+    /// <summary>What has kept files from being released.</summary>
+    public ReleaseObstacles Obstacles => (ReleaseObstacles)Volatile.Read(ref _obstacles);
 
     /// <inheritdoc cref="CopyCheck.Expect"/>
     public void Expect(IEnumerable<CopyRecord> copies) => _sparing.Expect(copies);
@@ -47,50 +55,67 @@ internal sealed class ReleaseGate(
         Func<string, Task> report,
         CancellationToken cancellationToken)
     {
-        _behind ??= await FindBehindAsync(cancellationToken);
+        var behind = await LazyInitializer.EnsureInitialized(ref _behind, () => new(FindBehindAsync))
+            .GetAsync(cancellationToken);
         var available = _check.Available.ToList();
 
         // Check the stores that are most likely to fail first, to avoid needless reads.
         var left = new Queue<ArchiveStore>(_check.Stores.All.OrderBy(store =>
             !available.Contains(store) ? 0
             : policy.Copies < available.Count && !IsNamed(store) ? 3
-            : _behind.ContainsKey(store) ? 1
+            : behind.ContainsKey(store) ? 1
             : 2));
-        int good = 0;
+        var (good, obstacles) = (0, ReleaseObstacles.None);
         while ((good < policy.Copies || left.Any(IsNamed)) && left.TryDequeue(out var store))
         {
             if (await WhyNotCountAsync(store) is not { } reason)
+            {
                 good++;
+            }
             else if (IsNamed(store) || good + left.Count < policy.Copies)
+            {
+                _ = Interlocked.Or(ref _obstacles, (int)obstacles);
                 return reason;
+            }
         }
 
         if (good < Math.Max(policy.Copies, 1))
             return $"It needs {policy.Copies} copies, and there are fewer stores.";
-        _ = _verified.Add((ino, copy.Sha256));
+        _verified[(ino, copy.Sha256)] = true;
         return null;
 
         bool IsNamed(ArchiveStore store) => policy.Stores.Contains(store.Label.Name);
+
+        string Delay(ReleaseObstacles obstacle, string reason)
+        {
+            obstacles |= obstacle;
+            return reason;
+        }
 
         async Task<string?> WhyNotCountAsync(ArchiveStore store)
         {
             // Data arrives before its records, without which that store alone could not rebuild the file.
             string waiting = $"Replication to the store \"{store.Label.Name}\" has not reached it yet.";
-            if (_behind.TryGetValue(store, out var pending) && pending.Any(part => part.Contains(ino)))
-                return waiting;
+            if (behind.TryGetValue(store, out var pending) && pending.Any(part => part.Contains(ino)))
+                return Delay(ReleaseObstacles.Replication, waiting);
             var found = await _sparing.VouchAsync(store, copy, cancellationToken);
             if (found.State == CopyState.Good)
                 return null;
             if (found.State is CopyState.Cold or CopyState.Refused)
-                return found.Message;
+                return Delay(found.IsPending ? ReleaseObstacles.Medium : ReleaseObstacles.None, found.Message);
             if (found.State == CopyState.Unavailable)
-                return $"It needs a copy in the store \"{store.Label.Name}\", which is unavailable: {found.Message}";
-            if (_behind.ContainsKey(store) && !await contents.ForStore(store).IsThereAsync(copy, cancellationToken))
-                return waiting;
+            {
+                return Delay(
+                    ReleaseObstacles.Outage,
+                    $"It needs a copy in the store \"{store.Label.Name}\", which is unavailable: {found.Message}");
+            }
+
+            if (behind.ContainsKey(store) && !await contents.ForStore(store).IsThereAsync(copy, cancellationToken))
+                return Delay(ReleaseObstacles.Replication, waiting);
 
             // Other stores may have the same damage.
             var findings = new List<CopyFinding> { found };
-            foreach (var other in _check.Available.Except(_behind.Keys).Where(other => other != store))
+            foreach (var other in _check.Available.Except(behind.Keys).Where(other => other != store))
                 findings.Add(await _sparing.InspectAsync(other, copy, isQuick: false, cancellationToken));
             var repair = new CopyRepair(volume, backlog.Number, contents);
             var (faults, _) = await repair.RepairAsync(_check, ino, copy, findings, cancellationToken);
@@ -109,7 +134,7 @@ internal sealed class ReleaseGate(
             found.State == CopyState.Good ? await _check.VouchAsync(found.Store, copy, end) : found)
             .ToListAsync(cancellationToken);
         if (findings.Any(found => found.State == CopyState.Good))
-            _ = _verified.Add((ino, copy.Sha256));
+            _verified[(ino, copy.Sha256)] = true;
         if (findings.Any(found => found.State == CopyState.Bad))
             _check.Stores.Damage.Suspect(ino, copy);
         return findings;
@@ -121,7 +146,7 @@ internal sealed class ReleaseGate(
         IReadOnlyCollection<FileRelease> files, CancellationToken cancellationToken)
     {
         if (!files.All(file => file.Copy.Version == file.Inode.DataVersion
-            && _verified.Remove((file.Inode.Ino, file.Copy.Sha256))))
+            && _verified.TryRemove((file.Inode.Ino, file.Copy.Sha256), out _)))
             throw new InvalidOperationException("A file was about to be released without a verified copy.");
 
         // "init" may have changed the stores since this process began.

@@ -35,6 +35,9 @@ internal sealed class SpaceReleaser(
     private const ulong BlockBytes = 4096;
     private const int UrgentPercent = 97;
 
+    // Bounds the concurrent reads of one call, as if each had a full buffer.
+    private const long VerifiedBytes = 64 << 20;
+
     // A call frees nothing before all of its copies are read, so it takes no further file after 1 GiB.
     private const ulong BlocksOfCall = 1 << 18;
 
@@ -47,23 +50,49 @@ internal sealed class SpaceReleaser(
     private readonly SkippedFiles _recent = new(time);
     private readonly SkippedFiles _lackingCopies = new(time);
 
+    // Interlocked: flags of ReleaseObstacles.
+    private int _obstacles;
+    private ulong _minFreeBlocks;
+
     /// <summary>Whether a blocked operation needs the online data of a file.</summary>
     public Func<ulong, bool> IsHeld { get; init; } = _ => false;
+
+    /// <summary>Whether more copies are verified concurrently in a distant store.</summary>
+    public bool FollowsLatency { get; init; }
+
+    /// <summary>Returns what waiting calls need. The volume counts as full while that is not free.</summary>
+    public Func<ulong> WantedBlocks { get; init; } = () => 0;
+
+    /// <summary>What has kept the files online that were last found to lack copies.</summary>
+    public ReleaseObstacles Obstacles => (ReleaseObstacles)Volatile.Read(ref _obstacles);
+
+    /// <summary>The last pass has left as much space free as was wanted.</summary>
+    public bool HasEnoughSpace { get; private set; }
+
+    /// <summary>The last pass was not allowed to release any file.</summary>
+    public bool IsRefused { get; private set; }
 
     /// <summary>Releases files of the given shards until enough space is free or no candidate is left.</summary>
     /// <returns>Files that were released.</returns>
     public async Task<int> ReleaseAsync(IReadOnlySet<int> shards, CancellationToken cancellationToken)
     {
         var space = await volume.GetSpaceAsync(cancellationToken);
-        if (space.UsedPercent < _settings.StartPercent || await IsRefusedAsync(cancellationToken))
+
+        // The margin is for the blocks that nodes hold, and for the callers' next writes.
+        _minFreeBlocks = WantedBlocks() is > 0 and ulong wanted ? wanted + (space.TotalBlocks / 100) : 0;
+        double percent = space.FreeBlocks < _minFreeBlocks ? 100 : space.UsedPercent;
+        (HasEnoughSpace, IsRefused) = (space.FreeBlocks >= _minFreeBlocks, false);
+        if (percent < _settings.StartPercent || await IsRefusedAsync(cancellationToken))
             return 0;
-        foreach (var skipped in (SkippedFiles[])[_kept, _recent, _lackingCopies])
-            skipped.BeginPass(space.UsedPercent >= UrgentPercent);
+        _ = _kept.BeginPass(percent >= UrgentPercent);
+        _ = _recent.BeginPass(percent >= UrgentPercent);
+        if (_lackingCopies.BeginPass(percent >= UrgentPercent))
+            _obstacles = 0;
         var (count, isEnough) = await ReleaseAsync(space, _settings, shards, cancellationToken);
         bool hasMinAge = _settings.MinAge > TimeSpan.Zero
             || _settings.Policies.Any(policy => policy.MinAge > TimeSpan.Zero);
         if (count == 0 && !isEnough && hasMinAge
-            && _settings.EmergencyPercent > 0 && space.UsedPercent >= _settings.EmergencyPercent)
+            && _settings.EmergencyPercent > 0 && percent >= _settings.EmergencyPercent)
         {
             report.Warn(
                 $"The volume is {_settings.EmergencyPercent} % full or more (release.emergencyPercent): recently used "
@@ -120,19 +149,21 @@ internal sealed class SpaceReleaser(
         }
     }
 
-    /// <summary>Whether a file that changed at or after a seq may be released once it has been archived.</summary>
-    public async Task<bool> HasFutureCandidateAsync(ulong firstSeq, CancellationToken cancellationToken)
+    /// <summary>Whether a file that changed in a range of seqs may be released once it is archived.</summary>
+    public async Task<bool> HasFutureCandidateAsync(ulong firstSeq, ulong lastSeq, CancellationToken cancellationToken)
     {
-        ulong committed = await volume.GetCommittedSeqAsync(cancellationToken);
-        if (firstSeq > committed)
+        if (firstSeq > lastSeq)
             return false;
-        ulong minSize = _settings.Loosest().MinSize;
-        var changed = volume.ListChangesAsync(firstSeq, committed, cancellationToken).Select(change => change.Ino);
+        var (loosest, now) = (_settings.Loosest(), time.GetUtcNow());
+        long lastUsed = _settings.EmergencyPercent > 0 ? long.MaxValue : (now - loosest.MinAge).ToUnixTimeSeconds();
+        var changed = volume.ListChangesAsync(firstSeq, lastSeq, cancellationToken).Select(change => change.Ino);
         await foreach (ulong[] batch in changed.Chunk(VolumeQueries.BatchInodes).WithCancellation(cancellationToken))
         {
             var files = await volume.PeekEachAsync(batch, null, cancellationToken);
             var online = files.Where(file => file is { Inode: { IsFile: true } inode, HasReleasableData: true }
-                && inode.Size >= minSize && !IsHeld(inode.Ino)).ToList();
+                && inode.Size >= loosest.MinSize && !IsHeld(inode.Ino)
+                && FilePlan.LastUse(inode, Math.Min(inode.Mtime.Seconds, now.ToUnixTimeSeconds()), now) <= lastUsed)
+                .ToList();
             if ((await KeptFiles.FindAsync(volume, online, cancellationToken)).Count < online.Count)
                 return true;
         }
@@ -149,7 +180,7 @@ internal sealed class SpaceReleaser(
         if (await LinuxReaders.WhyNotReleaseAsync(volume, _settings, cancellationToken) is not { } reason)
             return false;
         report.Warn(reason);
-        return true;
+        return IsRefused = true;
     }
 
     private async Task<(int Count, bool IsEnough)> ReleaseAsync(
@@ -192,11 +223,12 @@ internal sealed class SpaceReleaser(
         return (count, true);
     }
 
-    // The blocks that are in use beyond stopPercent.
+    // The blocks that are in use beyond stopPercent, or that waiting calls need.
     private ulong ExcessOf(ulong totalBlocks, ulong freeBlocks)
     {
         ulong used = totalBlocks - Math.Min(totalBlocks, freeBlocks);
-        ulong allowed = totalBlocks * (ulong)_settings.StopPercent / 100;
+        ulong allowed = Math.Min(
+            totalBlocks * (ulong)_settings.StopPercent / 100, totalBlocks - Math.Min(totalBlocks, _minFreeBlocks));
         return _settings.StopPercent == 0 ? ulong.MaxValue : used - Math.Min(used, allowed);
     }
 
@@ -369,14 +401,7 @@ internal sealed class SpaceReleaser(
             }
         }
 
-        var releases = new Dictionary<ulong, FileRelease>();
-        gate.Expect(plans.Select(plan => plan.Release.Copy));
-        foreach (var (release, policy) in plans)
-        {
-            if (await TryAsync(release.Inode.Ino, () => HasCopiesAsync(release, policy, gate, cancellationToken)))
-                releases[release.Inode.Ino] = release;
-        }
-
+        var releases = await VerifyAsync(plans, gate, cancellationToken);
         await NoteDataSeqsAsync([.. releases.Keys.Select(ino => found[ino])], cancellationToken);
 
         // Checked last: a file may have been pinned or moved while its copies were being verified.
@@ -410,6 +435,25 @@ internal sealed class SpaceReleaser(
         }
 
         return (examined, releases.Count, blocks);
+    }
+
+    // The members of a container share its requests, so they are verified in turn.
+    private async Task<Dictionary<ulong, FileRelease>> VerifyAsync(
+        List<(FileRelease Release, ReleaseSettings Policy)> plans, ReleaseGate gate, CancellationToken cancellationToken)
+    {
+        var verified = new ConcurrentDictionary<ulong, bool>();
+        gate.Expect(plans.Select(plan => plan.Release.Copy));
+        var latency = FollowsLatency ? contents.Store.Set.All.Max(store => store.Latency) : TimeSpan.Zero;
+        int count = Concurrency.Widen(1, latency, plans.Select(plan => plan.Release.Copy.Bytes), VerifiedBytes);
+        await Parallel.ForEachAsync(
+            plans.GroupBy(plan => plan.Release.Copy.Key), Concurrency.Of(count, cancellationToken), async (same, end) =>
+        {
+            foreach (var (release, policy) in same)
+                verified[release.Inode.Ino] = await TryAsync(release.Inode.Ino, () => HasCopiesAsync(release, policy, gate, end));
+        });
+        _ = Interlocked.Or(ref _obstacles, (int)gate.Obstacles);
+        return plans.Select(plan => plan.Release).Where(release => verified[release.Inode.Ino])
+            .DistinctBy(release => release.Inode.Ino).ToDictionary(release => release.Inode.Ino);
     }
 
     // An offline file needs its data_seq in its tag: see OfflineCopy. It counts only if its transaction has ended.

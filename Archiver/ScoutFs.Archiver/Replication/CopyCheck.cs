@@ -26,6 +26,7 @@ internal sealed class CopyCheck
     private readonly ConcurrentDictionary<ArchiveStore, SharedLoad<string?>> _storeFaults = new();
     private readonly ConcurrentDictionary<(ArchiveStore, string, bool), SharedLoad<ObjectCheck>> _containers = new();
     private readonly ConcurrentDictionary<(ArchiveStore, string), bool> _indexes = new();
+    private readonly ConcurrentDictionary<ArchiveStore, RareObjects> _notes = new();
 
     // Parallel repairs of one container would each write all of it.
     private readonly ConcurrentDictionary<(ArchiveStore, string), Task> _repairs = new();
@@ -140,7 +141,7 @@ internal sealed class CopyCheck
             if (stored.Found is { IsExpiring: true })
                 Stores.Damage.Note(DamageLedger.BadCopies);
             if (stored.Found?.Fault is { } fault)
-                return Refuse(store, fault);
+                return Refuse(store, fault) with { IsPending = stored.Found.IsPending };
             if (await stored.HasEvidenceAsync(copy, cancellationToken))
                 return new CopyFinding(store, CopyState.Good);
             await stored.ReadAheadAsync(_expected?[copy.Key] ?? [], cancellationToken);
@@ -151,7 +152,7 @@ internal sealed class CopyCheck
             return found.State == CopyState.Good && stored.Found is null
                 ? Refuse(store, "It was replaced while it was being checked. Try again.")
                 : found;
-        }, cancellationToken);
+        }, cancellationToken, needsProof: true);
 
     /// <summary>Turns the finding of a cold copy into a fault if that copy was found bad before.</summary>
     public async Task<CopyFinding> RecallDamageAsync(CopyFinding found, CopyRecord copy, CancellationToken end) =>
@@ -232,7 +233,8 @@ internal sealed class CopyCheck
         CopyRecord copy,
         bool isQuick,
         Func<ObjectCheck, Task<CopyFinding>> examine,
-        CancellationToken cancellationToken)
+        CancellationToken cancellationToken,
+        bool needsProof = false)
     {
         if (_unavailable.TryGetValue(store, out string? reason))
             return new CopyFinding(store, CopyState.Unavailable, reason);
@@ -261,12 +263,13 @@ internal sealed class CopyCheck
             return new CopyFinding(store, CopyState.Unavailable, exception.Message);
         }
 
-        Task<ObjectCheck> OpenAsync(CancellationToken end) => ObjectCheck.BeginAsync(
-            store,
-            _contents.ForStore(_limit is null ? store : new ThrottledStore(Stores, store, _limit, false)),
-            copy,
-            readsEvidence: !isQuick,
-            end);
+        async Task<ObjectCheck> OpenAsync(CancellationToken end)
+        {
+            var from = _contents.ForStore(_limit is null ? store : new ThrottledStore(Stores, store, _limit, false));
+            var notes = _notes.GetOrAdd(store, one => new(one, Stores.Time));
+            return (needsProof ? await ObjectCheck.TryReadAsync(store, from, copy, notes, end) : null)
+                ?? await ObjectCheck.BeginAsync(store, from, copy, notes, readsEvidence: !isQuick, end);
+        }
     }
 
     private Task<string?> FindStoreFaultAsync(ArchiveStore store, CancellationToken cancellationToken) =>

@@ -13,4 +13,7 @@ internal sealed record CopyFinding(ArchiveStore Store, CopyState State, string M
 
     /// <summary>A check must report it.</summary>
     public bool IsFault => State is not (CopyState.Good or CopyState.Cold);
+
+    /// <inheritdoc cref="Stores.Assessment.IsPending"/>
+    public bool IsPending { get; init; }
 }

@@ -28,15 +28,17 @@ internal sealed class ObjectCheck
     // The members that ReadAheadAsync has tried, and whether each was intact.
     private readonly ConcurrentDictionary<CopyRecord, bool> _readAhead = new();
 
-    private ObjectCheck(ArchiveStore store, ContentsArchive contents, string key, Assessment? found, EvidenceNote? note)
+    private ObjectCheck(
+        ArchiveStore store, ContentsArchive contents, string key, Assessment? found, EvidenceNote? note, RareObjects notes)
     {
         (_store, _contents, Key, Found, _note) = (store, contents.ForOneRound(), key, found, note);
         _index = new(async end => await ContainerTransfer.FindIndexAsync(store, key, end) is { } members
             ? (ContainerImage.LengthOf(members), [.. members.Select(member => EvidenceNote.IdOf(member.Sha256))])
             : null);
-        _isDistrusted = new(end => found is { IsReadBack: true }
-            ? UnverifiedCopies.ContainsAsync(store, key, end)
-            : UnverifiedCopies.WasBadAsync(store, key, end));
+        _isDistrusted = new(async end => await notes.MayHaveAsync(UnverifiedCopies.KeyOf(key), end)
+            && await (found is { IsReadBack: true }
+                ? UnverifiedCopies.ContainsAsync(store, key, end)
+                : UnverifiedCopies.WasBadAsync(store, key, end)));
     }
 
     /// <summary>Its key, which differs from that of the copy after repacking or merging.</summary>
@@ -55,19 +57,47 @@ internal sealed class ObjectCheck
     /// <param name="store">The store.</param>
     /// <param name="contents">Reads that store, within the limits of the check.</param>
     /// <param name="copy">The copy.</param>
+    /// <param name="notes">The store's <see cref="UnverifiedCopies"/> in this round.</param>
     /// <param name="readsEvidence">False if only lengths matter.</param>
     /// <param name="end">Cancels the call.</param>
     public static async Task<ObjectCheck> BeginAsync(
-        ArchiveStore store, ContentsArchive contents, CopyRecord copy, bool readsEvidence, CancellationToken end)
+        ArchiveStore store,
+        ContentsArchive contents,
+        CopyRecord copy,
+        RareObjects notes,
+        bool readsEvidence,
+        CancellationToken end)
     {
         string key = (await contents.FindKeysAsync(copy, end))[0];
         var note = readsEvidence && store.Evidence is { } evidence ? await evidence.FindAsync(key, end) : null;
         var found = await CopyEvidence.AssessAsync(store, key, copy.IsMapped ? copy.MapKey : null, end);
 
         // What vouches for a member on tape is its index, so that must be on tape too.
-        if (copy.IsMember && found is { IsReadBack: true, Fault: null })
-            found = found with { Fault = (await store.AssessAsync(ContainerKey.IndexOf(key), end))?.Fault };
-        return new ObjectCheck(store, contents, key, found, note);
+        if (copy.IsMember && found is { IsReadBack: true, Fault: null }
+            && await store.AssessAsync(ContainerKey.IndexOf(key), end) is { } index)
+            found = found with { Fault = index.Fault, IsPending = index.IsPending };
+        if (found is not null)
+            store.Evidence?.LacksVersions = found.Version is null;
+        return new ObjectCheck(store, contents, key, found, note, notes);
+    }
+
+    /// <summary>Reads and assesses a copy together, if no evidence can spare that read.</summary>
+    /// <returns>Null unless that applies, and the copy is intact.</returns>
+    public static async Task<ObjectCheck?> TryReadAsync(
+        ArchiveStore store, ContentsArchive contents, CopyRecord copy, RareObjects notes, CancellationToken end)
+    {
+        if (store is not { IsCold: false, Evidence: { LacksVersions: true } evidence } || copy.IsMember)
+            return null;
+        bool isIntact = false;
+        var found = await Attempt.OrDefaultAsync(
+            () => evidence.AssessReadAsync(
+                copy, async () => isIntact = await contents.FindFaultAsync(copy, end) is null, end),
+            exception => exception is StoreException { IsCold: true });
+        if (!isIntact || found is not { Version: null })
+            return null;
+        var check = new ObjectCheck(store, contents, copy.Key, found, null, notes);
+        check._readAhead[copy] = true;
+        return check;
     }
 
     /// <summary>Whether an earlier read shows that it has a copy intact.</summary>

@@ -37,8 +37,7 @@ internal sealed class Mover : IDisposable
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(10);
     // Polling for the newest changes forces all nodes to commit, so poll infrequently.
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan MaxWaitForSpace = TimeSpan.FromMinutes(10);
-    private static readonly TimeSpan BetweenReleases = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan UrgentPollInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan MaxReviewDelay = TimeSpan.FromDays(1);
     private static readonly TimeSpan RetryMaintenance = TimeSpan.FromHours(1);
     private static readonly TimeSpan RetryFailed = TimeSpan.FromMinutes(10);
@@ -50,6 +49,7 @@ internal sealed class Mover : IDisposable
     private readonly TimeProvider _time;
     private readonly ContentsArchive _contents;
     private readonly RecallServer _recalls;
+    private readonly SpaceRelief _relief;
     private readonly StrongBox<long> _reservedBlocks = new();
 
     // Serializes the updates of the epoch by the change feed and by copies of large files.
@@ -78,7 +78,8 @@ internal sealed class Mover : IDisposable
         _time = time;
         Health = new HealthMonitor(volume, store, settings, time);
         _contents = new ContentsArchive(volume, store, settings.Archive.ReadsBack);
-        _recalls = new RecallServer(volume, settings.Recall, _contents, report, time);
+        _recalls = new RecallServer(volume, settings.Recall, _contents, report, time, settings.Release);
+        _relief = new SpaceRelief(volume, _recalls.Space, report, time);
         Copies = new StoreMaintenance(volume, _contents, settings, report, time);
     }
 
@@ -94,7 +95,7 @@ internal sealed class Mover : IDisposable
     /// <summary><see cref="RunOnceAsync"/> could not repair the catalogue.</summary>
     public bool HasGaps { get; private set; }
 
-    /// <summary>Lets <see cref="RunOnceAsync"/> write the copies to tape before it releases.</summary>
+    /// <summary>Writes the copies to tape, for a release that cannot wait.</summary>
     public Func<CancellationToken, Task<bool>>? FlushTapes { get; init; }
 
     /// <summary>That has failed.</summary>
@@ -118,6 +119,7 @@ internal sealed class Mover : IDisposable
             // Recalls only read the store, so they need not wait for the join.
             await Task.WhenAll(
                 KeepAsync(For("recall", _recalls.RunAsync), mount),
+                KeepAsync(_relief.WatchAsync, mount),
                 KeepAsync(For("repair", Copies.RepairAsync), mount),
                 KeepAsync(Copies.WatchAsync, mount, endsWhenDone: true),
                 _settings.MetricsAddress is null ? Task.CompletedTask : KeepAsync(Health.RunAsync, mount),
@@ -164,7 +166,7 @@ internal sealed class Mover : IDisposable
         }
 
         IsUnflushed = FlushTapes is not null && !await FlushTapes(cancellationToken);
-        if (await ReleaseOnceAsync(MakeReleaser(), cancellationToken) > 0)
+        if (await MakeReleaseLoop().RunOnceAsync(cancellationToken) > 0)
         {
             bool wasIncomplete = Copies.IsIncomplete;
             _ = await SettleAsync(archiver, cancellationToken);
@@ -198,6 +200,7 @@ internal sealed class Mover : IDisposable
             Sharing = sliceUploaded is null ? _shared : null,
             Uploaded = sliceUploaded,
             ReservedBlocks = _reservedBlocks,
+            StoreFailed = _relief.OnStoreFailed,
         };
 
     // The owner of the changes has written their marker, and notes the files that fail.
@@ -224,11 +227,26 @@ internal sealed class Mover : IDisposable
         }
     }
 
-    private SpaceReleaser MakeReleaser() =>
-        new(_volume, _life!.Number, _settings.Release, _settings.Archive.Exclude, _contents, _report, _time)
+    private ReleaseLoop MakeReleaseLoop()
+    {
+        var releaser = new SpaceReleaser(
+            _volume, _life!.Number, _settings.Release, _settings.Archive.Exclude, _contents, _report, _time)
         {
-            IsHeld = _recalls.Space.IsHeld,
+            IsHeld = ino => _recalls.Space.IsHeld(ino) || _relief.IsWritten(ino),
+            WantedBlocks = () => _relief.WantedBlocks,
+            FollowsLatency = _settings.Archive.FollowsLatency,
         };
+        return new(_volume, releaser, _group!, _report, _time)
+        {
+            Recalls = _recalls.Space,
+            Relief = _relief,
+            Positions = _positions,
+            LargeFiles = _large!,
+            Copies = Copies,
+            Quiet = _settings.Archive.Quiet,
+            Flush = FlushTapes,
+        };
+    }
 
     private async Task<ExclusionReview> BeginReviewAsync(CancellationToken cancellationToken)
     {
@@ -294,12 +312,12 @@ internal sealed class Mover : IDisposable
         await Task.WhenAll(
             KeepAsync(token => GuardAsync(mount, token), mount),
             KeepAsync(BeatAsync, mount),
-            KeepAsync(For("archive", ArchiveAsync), mount),
+            KeepAsync(ForSpace("archive", ArchiveAsync), mount),
             Task.WhenAll(Enumerable.Range(0, _settings.Archive.ParallelCount)
-                .Select(_ => KeepAsync(For("archive", ServeLargeAsync), mount))),
+                .Select(_ => KeepAsync(ForSpace("archive", ServeLargeAsync), mount))),
             KeepAsync(For("archive", token => _shared!.HelpAsync(token)), mount),
             KeepAsync(ReviewAsync, mount, endsWhenDone: true),
-            KeepAsync(For("release", ReleaseAsync), mount),
+            KeepAsync(ForSpace("release", token => MakeReleaseLoop().RunAsync(token)), mount),
             KeepAsync(For("clean", token => _catalogue!.RunAsync(IsLeader, token)), mount),
             KeepAsync(For("clean", token => _catalogue!.HelpAsync(IsLeader, token)), mount),
             KeepAsync(AwaitEpochCheckAsync, mount, endsWhenDone: true),
@@ -354,8 +372,9 @@ internal sealed class Mover : IDisposable
         _group.KeepDays = ArchiveRetention.DaysStatedBy(_settings.Clean);
         _group.Policies = _settings.Release.ToDigest();
         await _group.BeatAsync(_positions, cancellationToken);
+        _relief.OnStoreAnswered();
         _shares = _group.Shares;
-        _large = new LargeFileQueue(_positions);
+        _large = new LargeFileQueue(_positions) { IsWritten = _relief.IsWritten };
         _ = _large.Reach(_group.ArchivedUntil);
         _shared = new SharedCopies(_store, life.Number, _settings.Name, _time)
         {
@@ -386,6 +405,7 @@ internal sealed class Mover : IDisposable
             await Task.Delay(MoverGroup.Interval, _time, cancellationToken);
             var before = _group!.Alive;
             await _group.BeatAsync(_positions, cancellationToken);
+            _relief.OnStoreAnswered();
             _shares = _group.Shares;
             if (!_group.Alive.SequenceEqual(before))
                 _report.Inform($"Archivers running: {string.Join(", ", _group.Alive)}.");
@@ -401,13 +421,18 @@ internal sealed class Mover : IDisposable
         long retried = start;
         while (true)
         {
+            var changed = _relief.Changed.Next;
             var space = await _volume.GetSpaceAsync(cancellationToken);
             _positions.Commit(space.CommittedSeq);
             ulong limit = quiet.Observe(_time.GetElapsedTime(start), space.CommittedSeq);
             var until = _time.GetUtcNow() - _settings.Archive.Quiet - PollInterval;
-            var (count, reached) = await PassAsync(archiver, limit, space.CommittedSeq, cancellationToken);
+            ulong urgent = Math.Min(_relief.Horizon, space.CommittedSeq);
+            var (count, reached) = await PassAsync(
+                archiver, Math.Max(limit, urgent), space.CommittedSeq, cancellationToken);
             if (limit > 0)
                 _group!.ArchivedUntil = _large!.Reach(until.ToUnixTimeSeconds());
+            else
+                _large!.Wake();
             await ForgetResolvedAsync(reached, cancellationToken);
             var now = _time.GetElapsedTime(start);
             foreach (ulong ino in _large!.TakeCopiedBusy())
@@ -420,14 +445,17 @@ internal sealed class Mover : IDisposable
                     busy.Finish(ino, now);
             }
 
-            if (_time.GetElapsedTime(retried) > RetryFailed)
+            if (_time.GetElapsedTime(retried) > (_relief.Horizon > 0 ? PollInterval : RetryFailed))
             {
                 retried = _time.GetTimestamp();
                 await archiver.RetryAsync(_life!.Number, _positions, reached, cancellationToken);
             }
 
             if (count < ChangeArchiver.BatchInodes)
-                await Task.Delay(PollInterval, _time, cancellationToken);
+            {
+                var timeout = _relief.Horizon <= urgent ? PollInterval : _relief.IsUrgent ? UrgentPollInterval : Pause;
+                await Signal.WaitAsync(changed, timeout, _time, cancellationToken);
+            }
         }
     }
 
@@ -521,56 +549,21 @@ internal sealed class Mover : IDisposable
     private Task WriteVolumeRecordAsync(CancellationToken cancellationToken) => VolumeRecord.WriteAsync(
         _store, _life!.Number, _settings.Volume, _time.GetUtcNow().ToUnixTimeSeconds(), cancellationToken);
 
-    // Any archiver may get any file, so the weakest policy would apply.
-    private async Task<int> ReleaseOnceAsync(SpaceReleaser releaser, CancellationToken cancellationToken)
-    {
-        if (!_group!.PoliciesDiffer)
-            return await releaser.ReleaseAsync(_shares, cancellationToken);
-        _report.Warn(ReleasePolicies.Disagreement);
-        return 0;
-    }
-
-    private async Task ReleaseAsync(CancellationToken cancellationToken)
-    {
-        var releaser = MakeReleaser();
-        long? stuckSince = null;
-        while (true)
+    // Waiting writers learn of a store's failures.
+    private Func<CancellationToken, Task> ForSpace(string job, Func<CancellationToken, Task> work) => For(
+        job,
+        async cancellationToken =>
         {
-            // The release index and the free space show a change only after a sync, or some seconds later.
-            var recalled = _recalls.Space.TakeRequest();
-            if (recalled is not null)
+            try
             {
-                await releaser.IndexAsync(recalled, cancellationToken);
-                await _volume.SyncAsync(cancellationToken);
+                await work(cancellationToken);
             }
-
-            int count = await ReleaseOnceAsync(releaser, cancellationToken);
-            bool isStuck = count == 0 && recalled is not null && _recalls.Space.HasHeld;
-            stuckSince = isStuck ? stuckSince ?? _time.GetTimestamp() : null;
-            if (stuckSince is { } since && !await ExpectsSpaceAsync(releaser, since, cancellationToken))
-                _recalls.Space.NotifyExhausted();
-            if (count > 0)
+            catch (StoreException)
             {
-                if (recalled is not null)
-                    await _volume.SyncAsync(cancellationToken);
-                _recalls.Space.NotifyFreed();
+                _relief.OnStoreFailed();
+                throw;
             }
-            else if (recalled is not null)
-            {
-                // Limits the rate of passes while nothing can be released.
-                await Task.Delay(Pause, _time, cancellationToken);
-            }
-
-            await _recalls.Space.WaitForRequestAsync(count > 0 ? Pause : BetweenReleases, _time, cancellationToken);
-        }
-    }
-
-    // Other movers may still release their files, and files that are not archived yet may become candidates.
-    private async Task<bool> ExpectsSpaceAsync(
-        SpaceReleaser releaser, long stuckSince, CancellationToken cancellationToken) =>
-        _time.GetElapsedTime(stuckSince) < _settings.Archive.Quiet + MaxWaitForSpace
-        && (_shares.Count < ShardAssignment.Count
-            || await releaser.HasFutureCandidateAsync(_positions.FirstOpen(_shares), cancellationToken));
+        });
 
     // Retries a task while the mount lasts. A lost mount or an unexpected exception cancels all tasks of the mount.
     private async Task KeepAsync(

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
@@ -34,9 +35,16 @@ internal sealed class StoreMaintenance(
 
     private readonly StoreSet _stores = contents.Store.Set;
     private readonly HashSet<string> _said = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<ArchiveStore, bool> _isFailing = new();
     private volatile Joined? _joined;
     private volatile IReadOnlyList<StoreHealth> _health = [];
     private volatile ScrubState _scrub = new();
+
+    /// <summary>Raised when a release waits for replication, which then skips its pause.</summary>
+    public Signal Wanted { get; } = new();
+
+    /// <summary>The last replication to some store has failed.</summary>
+    public bool IsReplicationFailing => _isFailing.Values.Contains(true);
 
     /// <summary>The stores at their last check; empty when there is only one.</summary>
     public IReadOnlyList<StoreHealth> Health => _health;
@@ -109,7 +117,7 @@ internal sealed class StoreMaintenance(
         SortedDictionary<string, long>? copied = null;
         long compared = 0;
         long comparedAll = 0;
-        for (var delay = PollInterval; ; await Task.Delay(delay, time, cancellationToken))
+        for (var delay = PollInterval; ; await PauseAsync(replica, delay, cancellationToken))
         {
             var parts = await CatalogueReplicas.ListAsync(_stores.First, joined.Fsid, cancellationToken);
             if (copied?.SequenceEqual(parts) == true && time.GetElapsedTime(compared) < CompareInterval)
@@ -126,6 +134,7 @@ internal sealed class StoreMaintenance(
             compared = time.GetTimestamp();
             comparedAll = isOwnOnly || !leads ? comparedAll : compared;
             copied = fault is null ? parts : null;
+            _isFailing[replica] = fault is not null;
 
             // An unavailable store is cheap to poll, and the health check reports it.
             if (fault is null || replica.Fault is not null)
@@ -188,6 +197,11 @@ internal sealed class StoreMaintenance(
             report.Warn(Replicator.Describe(store, fault));
         return faults.Count == 0;
     }
+
+    private Task PauseAsync(ArchiveStore replica, TimeSpan delay, CancellationToken cancellationToken) =>
+        _isFailing.GetValueOrDefault(replica)
+            ? Task.Delay(delay, time, cancellationToken)
+            : Signal.WaitAsync(Wanted.Next, delay, time, cancellationToken);
 
     private sealed record Joined(ulong Fsid, Replicator Replicator, Scrubber Scrubber);
 }

@@ -46,6 +46,7 @@ internal static class FileOperations
         session.Settings.Recall.ParallelCount)
     {
         Wait = session.Tapes is { } tapes ? (reasons, end) => tapes.WaitAsync(reasons, report, end) : null,
+        CountFor = session.Settings.Recall.CountFor,
         WindowBytes = session.Tapes?.WindowBytes ?? long.MaxValue,
     };
 
@@ -65,7 +66,10 @@ internal static class FileOperations
         await epoch.ProtectAsync(cancellationToken);
         var (exclude, time) = (settings.Archive.Exclude, session.Time);
         var releaser = new SpaceReleaser(
-            volume, epoch.Number, settings.Release, exclude, ContentsOf(session), report, time);
+            volume, epoch.Number, settings.Release, exclude, ContentsOf(session), report, time)
+        {
+            FollowsLatency = settings.Archive.FollowsLatency,
+        };
         return new FileReleasing(volume, releaser, new ExcludedPaths(exclude), time)
         {
             MakeArchiving = end => MakeArchivingAsync(session, report, end),

@@ -16,6 +16,7 @@ internal sealed class TapeMovers(ArchiverHost host, ArchiverSettings settings) :
     private readonly CancellationTokenSource _stop = new();
     private readonly Lock _lock = new();
     private Task? _helping;
+    private long? _waitingSince;
 
     /// <summary>How much a command may request at once, so that nothing is evicted before it is staged.</summary>
     public long WindowBytes => Stores.Min(store => store.Tape!.CacheBytes) / 2;
@@ -70,15 +71,17 @@ internal sealed class TapeMovers(ArchiverHost host, ArchiverSettings settings) :
     public async Task WaitAsync(IReadOnlyList<StoreException> reasons, MoverReport report, CancellationToken end)
     {
         Task helping;
+        TimeSpan waited;
         lock (_lock)
         {
             // The first reasons do not know of this process's movers.
             foreach (var reason in _helping is null ? [] : reasons)
                 report.Warn($"Waiting: {reason.Message}");
             helping = _helping ??= RunAsync(report, isService: false, _stop.Token);
+            waited = host.Time.GetElapsedTime(_waitingSince ??= host.Time.GetTimestamp());
         }
 
-        await await Task.WhenAny(helping, Task.Delay(reasons[0].RetryAfter!.Value, host.Time, end));
+        await await Task.WhenAny(helping, Task.Delay(reasons[0].PauseAfter(waited), host.Time, end));
     }
 
     /// <inheritdoc/>

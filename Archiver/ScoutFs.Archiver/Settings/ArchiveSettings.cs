@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using ScoutFs.Archiver.Primitives;
 
 namespace ScoutFs.Archiver.Settings;
 
@@ -12,6 +13,12 @@ namespace ScoutFs.Archiver.Settings;
 internal sealed record ArchiveSettings(
     TimeSpan Quiet, IReadOnlyList<string> Exclude, int ParallelCount, bool ReadsBack)
 {
+    // An upload has two buffers, and as many more are being read back.
+    private const long MemoryBytes = 48 << 20;
+
+    /// <summary>The administrator has not set <see cref="ParallelCount"/>, so a distant store gets more.</summary>
+    public bool FollowsLatency { get; init; }
+
     /// <summary>Files up to this length are stored in containers, from archive format 2 on; 0: none.</summary>
     public ulong SmallFileSize { get; init; }
 
@@ -39,4 +46,8 @@ internal sealed record ArchiveSettings(
     /// <summary>Time between further copies of a file that still keeps changing. Each is a full copy that stays for
     /// clean.keepDays, so the default is long.</summary>
     public TimeSpan BusyInterval => ConfiguredMaxDelay > TimeSpan.Zero ? ConfiguredMaxDelay : TimeSpan.FromDays(1);
+
+    /// <summary>The number of concurrent uploads of some lengths.</summary>
+    public int CountFor(TimeSpan latency, IEnumerable<ulong> sizes) =>
+        FollowsLatency ? Concurrency.Widen(ParallelCount, latency, sizes, MemoryBytes) : ParallelCount;
 }

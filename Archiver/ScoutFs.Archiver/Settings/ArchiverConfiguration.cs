@@ -66,7 +66,10 @@ internal static class ArchiverConfiguration
                 reader.Number("recall:parallel", 1, 64),
                 reader.Number("recall:perProgram", 1, 64),
                 reader.Texts("recall:first"),
-                reader.Texts("recall:last")),
+                reader.Texts("recall:last"))
+            {
+                FollowsLatency = !reader.IsInLastFile("recall:parallel"),
+            },
             Clean = new CleanSettings(
                 TimeSpan.FromHours(reader.Number("clean:everyHours", 0, 8760)),
                 TimeSpan.FromDays(reader.Number("clean:keepDays", 0, 36_500)))
@@ -128,6 +131,7 @@ internal static class ArchiverConfiguration
             reader.Choice("archive:readBack", ("true", true), ("false", false)))
         {
             ConfiguredMaxDelay = TimeSpan.FromSeconds(maxDelay),
+            FollowsLatency = !reader.IsInLastFile("archive:parallel"),
             SmallFileSize = small,
             ContainerSize = (long)container,
         };

@@ -48,6 +48,9 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
     /// <summary>A mover that is alive has other <see cref="Policies"/>. Thread-safe.</summary>
     public bool PoliciesDiffer { get; private set; }
 
+    /// <summary>A mover that counts as alive has missed two heartbeats. Thread-safe.</summary>
+    public bool HasSilentMover { get; private set; }
+
     /// <summary>As in <see cref="MoverRecord"/>.</summary>
     public int KeepDays { get; set; }
 
@@ -77,7 +80,7 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
         var alive = new List<string> { _name };
         var dead = new List<string>();
         var helpers = new List<string>();
-        bool leadsReplication = true, policiesDiffer = false;
+        bool leadsReplication = true, policiesDiffer = false, hasSilent = false;
         foreach (var (name, record) in await ListAsync(store, _folder, cancellationToken))
         {
             positions.Learn(record.Positions);
@@ -99,6 +102,7 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
             if (!record.HasEnded && !isOld && (isNew || time.GetElapsedTime(seen.Since, now) < Timeout))
             {
                 alive.Add(name);
+                hasSilent |= !isNew && time.GetElapsedTime(seen.Since, now) >= 2 * Interval;
                 policiesDiffer |= record.Policies is not null && record.Policies != Policies;
                 if (record.Format >= StoreMark.MergeFormat)
                     helpers.Add(name);
@@ -118,7 +122,7 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
             await store.FlushAsync(cancellationToken);
         foreach (string key in dead)
             await store.DiscardAsync(key, cancellationToken);
-        (LeadsReplication, PoliciesDiffer) = (leadsReplication, policiesDiffer);
+        (LeadsReplication, PoliciesDiffer, HasSilentMover) = (leadsReplication, policiesDiffer, hasSilent);
         Helpers = helpers;
         Alive = [.. alive.Order(StringComparer.Ordinal)];
         Shares = Enumerable.Range(0, ShardAssignment.Count)

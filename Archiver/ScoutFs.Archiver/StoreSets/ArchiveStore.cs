@@ -33,7 +33,7 @@ internal sealed class ArchiveStore : ArchiveView
         : base(set)
     {
         (Label, _store, _time) = (label, store, set.Time);
-        IsTape = settings.Tape is not null;
+        (IsTape, CacheBytes) = (settings.Tape is not null, settings.Tape?.CacheBytes ?? long.MaxValue);
         Restores = new PendingRestores(_time, IsTape);
         (IsCold, MayBeCold) = (settings.IsCold, settings.IsCold || IsTape || !settings.IsDirectory);
         var limit = settings.BytesPerSecond == 0 ? null : new BandwidthLimit(settings.BytesPerSecond, _time);
@@ -79,6 +79,12 @@ internal sealed class ArchiveStore : ArchiveView
 
     /// <summary>Why it could not be used at its last check; null: it could.</summary>
     public string? Fault => _fault;
+
+    /// <inheritdoc cref="StoreWatchdog.Latency"/>
+    public TimeSpan Latency => _watchdog.Latency;
+
+    /// <summary>How much restored data it holds at a time.</summary>
+    public long CacheBytes { get; }
 
     /// <inheritdoc cref="StoreWatchdog.Hang"/>
     public string? Hang => _watchdog.Hang;

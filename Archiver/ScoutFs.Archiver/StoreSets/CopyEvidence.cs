@@ -52,6 +52,12 @@ internal sealed class CopyEvidence(IObjectStore store, string location, TimeProv
     // Guarded by _lock.
     private Dictionary<Subject, Dictionary<ulong, long>> _unsaved = [];
 
+    // The store's response to a read has said the same as its assessment.
+    private volatile bool _readsAssess;
+
+    /// <summary>The last object that was assessed has no version, so each release reads its copy.</summary>
+    public bool LacksVersions { get; set; }
+
     /// <summary>So much is unsaved that a caller who may wait should call <see cref="SaveAsync"/>.</summary>
     public bool IsDue
     {
@@ -72,6 +78,18 @@ internal sealed class CopyEvidence(IObjectStore store, string location, TimeProv
         return data is null || mapKey is null ? data
             : await store.AssessAsync(mapKey, cancellationToken) is { } map ? data.And(map)
             : null;
+    }
+
+    /// <summary>Runs a read of a copy that has an object of its own, and returns an assessment that is not newer than
+    /// the bytes; null if there is none.</summary>
+    public async Task<Assessment?> AssessReadAsync(CopyRecord copy, Func<Task> read, CancellationToken end)
+    {
+        bool isWitnessed = _readsAssess && !copy.IsMapped;
+        var before = isWitnessed ? null : await AssessAsync(store, copy.Key, copy.IsMapped ? copy.MapKey : null, end);
+        var seen = await ReadWitness.RunAsync(store, copy.Key, read, end);
+        if (!copy.IsMapped)
+            _readsAssess = seen is not null && (isWitnessed || seen == before);
+        return isWitnessed ? seen : before;
     }
 
     /// <summary>The note of an object; null if it has none.</summary>

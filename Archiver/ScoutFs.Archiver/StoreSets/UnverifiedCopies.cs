@@ -45,5 +45,6 @@ internal static class UnverifiedCopies
     public static Task ForgetAsync(IObjectStore store, string key, CancellationToken cancellationToken) =>
         store.DiscardAsync(KeyOf(key), cancellationToken);
 
-    private static string KeyOf(string key) => ObjectKind.Unverified.KeyFor(key);
+    /// <summary>The key of an object's note.</summary>
+    public static string KeyOf(string key) => ObjectKind.Unverified.KeyFor(key);
 }

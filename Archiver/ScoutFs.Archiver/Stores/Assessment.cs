@@ -18,6 +18,9 @@ internal sealed record Assessment(long Bytes, string? Version, string? Fault)
     /// <summary>The fault is that the service will delete it.</summary>
     public bool IsExpiring { get; init; }
 
+    /// <summary>The fault is only that the store has yet to write it to its medium.</summary>
+    public bool IsPending { get; init; }
+
     /// <summary>A risk that the administrator must rule out, because the store cannot; null: none.</summary>
     public string? Caveat { get; init; }
 
@@ -29,5 +32,6 @@ internal sealed record Assessment(long Bytes, string? Version, string? Fault)
         IsChecksummed = IsChecksummed && other.IsChecksummed,
         IsReadBack = IsReadBack && other.IsReadBack,
         IsExpiring = IsExpiring || other.IsExpiring,
+        IsPending = IsPending || other.IsPending,
     };
 }

@@ -181,6 +181,9 @@ internal sealed class ObjectKind
     public string KeyFor(string other) =>
         other[..StoreKeys.VolumeLengthOf(other)] + _path + Find(RequireKnown(other))!.SubKeyOf(other);
 
+    /// <summary>The folder that directly contains an object, with its "/".</summary>
+    public static string FolderOf(string key) => key[..(key.LastIndexOf('/') + 1)];
+
     /// <inheritdoc/>
     public override string ToString() => _path;
 

@@ -19,6 +19,9 @@ internal sealed class S3Store : IObjectStore
     // How long a restored object stays readable.
     private const int RestoreDays = 7;
 
+    // Whether the service honors If-None-Match is tried with this object, when that begins to pay.
+    private const int ProbedCreate = 8;
+
     private const string NoVersions = "The service reports no ETag for HEAD requests, so each release downloads its "
         + "copies again. Let any proxy pass that header.";
 
@@ -37,6 +40,12 @@ internal sealed class S3Store : IObjectStore
 
     // The service has refused If-None-Match.
     private volatile bool _lacksConditions;
+
+    // The service has refused to replace an object because of that header.
+    private volatile bool _honorsConditions;
+
+    // Interlocked: the objects that were created with one request.
+    private long _createdCount;
 
     /// <summary>Creates the client, which connects on first use.</summary>
     /// <param name="place">The bucket.</param>
@@ -110,6 +119,12 @@ internal sealed class S3Store : IObjectStore
         if (first is null)
             return Stream.Null;
         _mark.OnOpened(key);
+        ReadWitness.OnRead(key, range is not null || first.ContentLength < 0 ? null : Assess(
+            key,
+            first.ContentLength,
+            first.ETag,
+            first.Expiration,
+            IsCold(first.StorageClass, first.RestoreExpiration, first.RestoreInProgress)));
         return Traffic.CountReads(
             new ResumingStream(first.ResponseStream, ResumeAsync, $"{key} in {Name}", StallTimeout));
 
@@ -160,22 +175,20 @@ internal sealed class S3Store : IObjectStore
     /// <inheritdoc/>
     public async Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken)
     {
-        if (await TryHeadAsync(key, cancellationToken) is not { } found)
+        if (ReadWitness.Find(key) is { } seen)
+            return seen;
+        if (await TryHeadAsync(key, cancellationToken) is not { } head)
             return null;
-        var (fault, caveat) = key == StoreMark.Key ? await _lifecycle.JudgeAsync(cancellationToken) : default;
-        if (found.Expiration is { } expiry)
-            fault ??= BucketRule.DescribeExpiry(expiry.RuleId, $"{key} on {expiry.ExpiryDate:yyyy-MM-dd}");
-
-        string? version = found.ETag is { Length: > 0 } ? found.ETag : null;
-        if (key == StoreMark.Key && version is null)
-            caveat = $"{caveat} {NoVersions}".TrimStart();
-        return new Assessment(found.ContentLength, version, fault)
+        bool isCold = IsCold(head.StorageClass, head.RestoreExpiration, head.RestoreInProgress);
+        var found = Assess(key, head.ContentLength, head.ETag, head.Expiration, isCold);
+        if (key != StoreMark.Key)
+            return found;
+        var (fault, caveat) = await _lifecycle.JudgeAsync(cancellationToken);
+        return found with
         {
-            IsCold = ColdClasses.Contains(found.StorageClass?.Value)
-                && (found.RestoreExpiration is null || found.RestoreInProgress == true),
-            IsChecksummed = true,
-            IsExpiring = fault is not null,
-            Caveat = caveat,
+            Fault = fault ?? found.Fault,
+            IsExpiring = fault is not null || found.IsExpiring,
+            Caveat = found.Version is null ? $"{caveat} {NoVersions}".TrimStart() : caveat,
         };
     }
 
@@ -276,6 +289,19 @@ internal sealed class S3Store : IObjectStore
         }
     }
 
+    private static bool IsCold(S3StorageClass? storage, DateTime? restoredUntil, bool? isRestoring) =>
+        ColdClasses.Contains(storage?.Value) && (restoredUntil is null || isRestoring == true);
+
+    private static Assessment Assess(string key, long bytes, string? etag, Expiration? expiry, bool isCold) => new(
+        bytes,
+        etag is { Length: > 0 } ? etag : null,
+        expiry is null ? null : BucketRule.DescribeExpiry(expiry.RuleId, $"{key} on {expiry.ExpiryDate:yyyy-MM-dd}"))
+    {
+        IsCold = isCold,
+        IsChecksummed = true,
+        IsExpiring = expiry is not null,
+    };
+
     private static HttpStatusCode? StatusOf(Exception exception) =>
         (exception.InnerException as AmazonS3Exception)?.StatusCode;
 
@@ -288,15 +314,24 @@ internal sealed class S3Store : IObjectStore
     }
 
     // The request gets the value of If-None-Match. Services other than Amazon's may refuse that header or silently
-    // ignore it, so they are asked for the key first.
-    private async Task<bool> TryCreateAsync(string key, Func<string?, Task> send, CancellationToken cancellationToken)
+    // ignore it, so they are asked for the key first, until a repeated request has shown that they honor it.
+    private async Task<bool> TryCreateAsync(
+        string key, bool isRepeatable, Func<string?, Task> send, CancellationToken cancellationToken)
     {
-        if ((_place.Endpoint is not null || _lacksConditions) && await TryHeadAsync(key, cancellationToken) is not null)
+        bool isTrusted = !_lacksConditions && (_place.Endpoint is null || (isRepeatable && _honorsConditions));
+        if (!isTrusted && await TryHeadAsync(key, cancellationToken) is not null)
             return false;
         string? condition = _lacksConditions ? null : "*";
         try
         {
             await send(condition);
+            if (!isTrusted && isRepeatable && condition is not null
+                && Interlocked.Increment(ref _createdCount) == ProbedCreate)
+            {
+                _honorsConditions = await Attempt.OnStoreAsync(() => send(condition)) is { } refusal
+                    && StatusOf(refusal) == HttpStatusCode.PreconditionFailed;
+            }
+
             return true;
         }
         catch (StoreException exception) when (StatusOf(exception) == HttpStatusCode.PreconditionFailed)
@@ -384,7 +419,7 @@ internal sealed class S3Store : IObjectStore
                 try
                 {
                     return await store.TryCreateAsync(
-                        key, condition => PublishAsync(condition, cancellationToken), cancellationToken);
+                        key, _uploadId is null, condition => PublishAsync(condition, cancellationToken), cancellationToken);
                 }
                 catch (StoreException exception) when (StatusOf(exception) == HttpStatusCode.Conflict)
                 {

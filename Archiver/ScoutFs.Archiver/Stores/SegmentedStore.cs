@@ -43,6 +43,8 @@ internal sealed partial class SegmentedStore(IObjectStore inner, TimeProvider ti
     // For reads of ranges, which then cost one request each.
     private readonly ConcurrentDictionary<string, (SegmentManifest Manifest, long Since)> _manifests = new();
 
+    private readonly RareObjects _rare = new(inner, time);
+
     // Objects of this length and more are split. Written under _lock.
     private long _limit = MinResumableBytes;
 
@@ -228,6 +230,10 @@ internal sealed partial class SegmentedStore(IObjectStore inner, TimeProvider ti
         return manifest;
     }
 
+    private async Task<bool> HasManifestAsync(string key, CancellationToken cancellationToken) =>
+        await _rare.MayHaveAsync(SegmentManifest.KeyOf(key), cancellationToken)
+        && await FindManifestAsync(key, cancellationToken) is not null;
+
     private async Task<long> SumSegmentsAsync(string key, Guid id, CancellationToken cancellationToken) =>
         await inner.ListAsync(SegmentManifest.FolderOf(key, id), cancellationToken)
             .Where(segment => SegmentManifest.IsSegment(segment.Key))
@@ -390,7 +396,7 @@ internal sealed partial class SegmentedStore(IObjectStore inner, TimeProvider ti
         // The key is taken by a plain object as well as by a manifest.
         public async Task<bool> TryCompleteNewAsync(CancellationToken cancellationToken) =>
             (_manifest is null
-                ? await store.FindManifestAsync(key, cancellationToken) is null
+                ? !await store.HasManifestAsync(key, cancellationToken)
                 : await inner.FindLengthAsync(key, cancellationToken) is null)
             && await PublishAsync(mayReplace: false, cancellationToken)
             && !_hasOthersBytes;
@@ -429,6 +435,7 @@ internal sealed partial class SegmentedStore(IObjectStore inner, TimeProvider ti
             if (_manifest is { Bytes: > 0 })
                 _isPublishing = await store.TryPublishAsync(key, _manifest, mayReplace, cancellationToken);
             _ = store._manifests.TryRemove(key, out _);
+            store._rare.Clear();
             return _isPublishing;
         }
 

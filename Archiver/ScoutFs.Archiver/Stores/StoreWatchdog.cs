@@ -16,6 +16,7 @@ namespace ScoutFs.Archiver.Stores;
 internal sealed class StoreWatchdog(string name, Func<Task<string?>> check, TimeProvider time)
 {
     private const int MaxAbandoned = 16;
+    private const int MaxLatencies = 32;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(10);
 
@@ -28,6 +29,7 @@ internal sealed class StoreWatchdog(string name, Func<Task<string?>> check, Time
     private static readonly TimeSpan SlowWrite = TimeSpan.FromHours(1);
 
     private readonly ConcurrentDictionary<long, (long Start, TimeSpan Limit)> _pending = new();
+    private readonly ConcurrentQueue<TimeSpan> _latencies = new();
 
     // Interlocked.
     private int _abandonedCount;
@@ -36,6 +38,9 @@ internal sealed class StoreWatchdog(string name, Func<Task<string?>> check, Time
 
     /// <summary>The store, for messages.</summary>
     public string Name => name;
+
+    /// <summary>The shortest time that one of the last reads has taken to begin; zero until there was one.</summary>
+    public TimeSpan Latency => _latencies.DefaultIfEmpty().Min();
 
     /// <summary>How the watched calls have ended.</summary>
     public RequestOutcomes Outcomes { get; } = new(time);
@@ -53,6 +58,16 @@ internal sealed class StoreWatchdog(string name, Func<Task<string?>> check, Time
 
     /// <summary>An abandoned call is still blocked.</summary>
     public bool IsHung => Volatile.Read(ref _abandonedCount) > 0;
+
+    /// <summary>Runs the request that begins a read, for <see cref="Latency"/>.</summary>
+    public async Task MeasureAsync(Func<Task> open)
+    {
+        long start = time.GetTimestamp();
+        await open();
+        _latencies.Enqueue(time.GetElapsedTime(start));
+        if (_latencies.Count > MaxLatencies)
+            _ = _latencies.TryDequeue(out _);
+    }
 
     /// <summary>Returns, once, why the latest call was abandoned.</summary>
     public string? TakeStall() => Interlocked.Exchange(ref _stall, null);

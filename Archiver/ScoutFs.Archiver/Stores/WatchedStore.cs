@@ -30,7 +30,8 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
         var reader = new Reader(Begin(StoreRequest.Read, key, offset));
         try
         {
-            await reader.OpenAsync(end => inner.OpenAsync(key, offset, length, end), cancellationToken);
+            await watchdog.MeasureAsync(
+                () => reader.OpenAsync(end => inner.OpenAsync(key, offset, length, end), cancellationToken));
             return reader;
         }
         catch

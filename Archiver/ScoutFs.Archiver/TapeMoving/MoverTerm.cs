@@ -90,7 +90,7 @@ internal sealed class MoverTerm : IDisposable
         [
             WatchLibraryAsync,
             Repeat("Commands cannot be served", Tick, _jobs.PollAsync),
-            Repeat("Recalls cannot be served", Tick, _recalls.PollAsync),
+            Repeat("Recalls cannot be served", Tick, _recalls.PollAsync, _recalls.PauseAsync),
             Repeat("The cache cannot be trimmed", 10 * Tick, token => _evictor.TrimAsync(isFull: false, token)),
             Repeat("A drive cannot be cleaned", 10 * Tick, CleanAsync),
             async token =>
@@ -117,15 +117,19 @@ internal sealed class MoverTerm : IDisposable
 
     // A long listing is repeated less often.
     private Func<CancellationToken, Task> Repeat(
-        string subject, TimeSpan interval, Func<CancellationToken, Task> step) =>
+        string subject,
+        TimeSpan interval,
+        Func<CancellationToken, Task> step,
+        Func<TimeSpan, TimeSpan, CancellationToken, Task>? pause = null) =>
         async end =>
         {
             while (true)
             {
                 long start = _pool.Time.GetTimestamp();
                 _ = await _pool.TryAsync(subject, () => step(end));
-                double rest = Math.Clamp(4 * _pool.Time.GetElapsedTime(start) / interval, 1, 5);
-                await Task.Delay(rest * interval, _pool.Time, end);
+                double rest = Math.Min(4 * _pool.Time.GetElapsedTime(start) / interval, 5);
+                await (pause?.Invoke(rest * interval, Math.Max(rest, 1) * interval, end)
+                    ?? Task.Delay(Math.Max(rest, 1) * interval, _pool.Time, end));
             }
         };
 

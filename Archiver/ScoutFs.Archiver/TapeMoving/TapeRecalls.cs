@@ -4,6 +4,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.TapeStores;
 using ScoutFs.Tape.Cartridges;
@@ -22,6 +23,7 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor)
 
     private static readonly TimeSpan MaxTurn = TimeSpan.FromHours(2);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MinPoll = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromMinutes(5);
 
     // Requests that cannot be served are deleted after this time. Readers that still wait repeat theirs.
@@ -29,6 +31,8 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor)
 
     private readonly ConcurrentDictionary<string, Sweep> _sweeps = new();
     private readonly ConcurrentDictionary<string, bool> _known = new();
+    private readonly Signal _served = new();
+    private long? _servedAt;
 
     /// <summary>The number of requests that wait.</summary>
     public int Count => _known.Count;
@@ -66,6 +70,17 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor)
         var idle = _sweeps.Where(one => one.Value.Serving.IsCompleted);
         foreach (var (barcode, sweep) in idle.OrderBy(one => one.Key, StringComparer.Ordinal))
             sweep.Serving = Task.Run(() => ServeAsync(barcode, sweep, end), CancellationToken.None);
+    }
+
+    /// <summary>Waits until the next poll. A reader that has just got its file will soon request the next.</summary>
+    public async Task PauseAsync(TimeSpan shortest, TimeSpan longest, CancellationToken end)
+    {
+        var served = _served.Next;
+        var first = shortest > MinPoll ? shortest : MinPoll;
+        var quiet = _servedAt is { } at ? pool.Time.GetElapsedTime(at) / 4 : longest;
+        await Task.Delay(first, pool.Time, end);
+        await Signal.WaitAsync(served, quiet < longest - first ? quiet : longest - first, pool.Time, end);
+        _servedAt = served.IsCompleted ? pool.Time.GetTimestamp() : _servedAt;
     }
 
     /// <summary>Waits for the tasks after their cancellation.</summary>
@@ -184,6 +199,7 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor)
     {
         await pool.Cache.DeleteAsync(TapeKeys.Requests + TapeKeys.NameOf(member.Entry), end);
         Forget(sweep, member);
+        _served.Raise();
     }
 
     private void Forget(Sweep sweep, BundleMember member)

@@ -137,6 +137,7 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
             entry.Bytes, entry.Version, "It is not on tape yet. \"scoutfs-archiver tape flush\" writes it now.")
         {
             IsCold = TapeKeys.IsEvictable(key),
+            IsPending = true,
         };
         if (await Cache.LocateAsync(entry.Version, cancellationToken) is not var (place, cartridge))
             return await Cache.ExistsAsync(entry, cancellationToken) ? cached : null;
@@ -144,6 +145,7 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
         {
             Fault = cartridge.IsTrusted ? null : cartridge.FindProblem() ?? "Its cartridge was repacked.",
             IsReadBack = !place.IsUnread,
+            IsPending = false,
         };
     }
 

@@ -56,6 +56,24 @@ internal static class ClientCalls
         }
     }
 
+    /// <summary>Awaits a poll. If the node is too old for it, the result is empty, and comes after a pause.</summary>
+    public static async Task<IReadOnlyList<T>> RunOrIdleAsync<T>(Task<IReadOnlyList<T>> poll, CancellationToken end)
+    {
+        try
+        {
+            return await poll;
+        }
+        catch (ScoutFsException exception) when (exception.Error == ScoutFsError.NodeTooOld)
+        {
+            await Task.Delay(TimeSpan.FromMinutes(1), end);
+            return [];
+        }
+        catch (ScoutFsException exception)
+        {
+            throw Failure(exception);
+        }
+    }
+
     /// <summary>Splits a batch into concurrent calls. The node handles the files of one call sequentially, and waits
     /// for the kernel or the device for each.</summary>
     public static async Task<IEnumerable<TResult>> InParallelAsync<T, TResult>(

@@ -638,6 +638,11 @@ internal sealed class ClientVolume : IArchiveVolume
             failure => failure is ScoutFsException { Error: ScoutFsError.NodeTooOld }));
 
     /// <inheritdoc/>
+    public Task<IReadOnlyList<SpaceDemand>> PollSpaceDemandsAsync(
+        SpaceOutlook outlook, ulong lastId, ulong recallBytes, CancellationToken cancellationToken) => RunOrIdleAsync(
+        _volume.PollSpaceDemandsAsync(outlook, lastId, (long)recallBytes, cancellationToken), cancellationToken);
+
+    /// <inheritdoc/>
     public Task FailWaitingAsync(ulong ino, int errno, CancellationToken cancellationToken) =>
         RunAsync(_volume.FailWaitingAsync(ino, errno, cancellationToken));
 

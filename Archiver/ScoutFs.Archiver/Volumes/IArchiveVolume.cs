@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Client;
 
 namespace ScoutFs.Archiver.Volumes;
 
@@ -220,6 +221,10 @@ internal interface IArchiveVolume : IDisposable
     /// <summary>Extends the timeout of Windows applications that wait for recalls, for the next 3 minutes. Failures are
     /// ignored.</summary>
     Task ExtendWaitsAsync(TimeSpan timeout, CancellationToken cancellationToken);
+
+    /// <inheritdoc cref="ScoutFsVolume.PollSpaceDemandsAsync"/>
+    Task<IReadOnlyList<SpaceDemand>> PollSpaceDemandsAsync(
+        SpaceOutlook outlook, ulong lastId, ulong recallBytes, CancellationToken cancellationToken);
 
     /// <summary>Fails the operations that wait for a file with a Linux errno.</summary>
     Task FailWaitingAsync(ulong ino, int errno, CancellationToken cancellationToken);

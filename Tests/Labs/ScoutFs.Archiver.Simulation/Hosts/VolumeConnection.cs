@@ -310,6 +310,11 @@ internal sealed class VolumeConnection(Invocation command, string archive) : IAr
 
     public Task ExtendWaitsAsync(TimeSpan timeout, CancellationToken end) => Task.CompletedTask;
 
+    // The model never fills up.
+    public Task<IReadOnlyList<Client.SpaceDemand>> PollSpaceDemandsAsync(
+        Client.SpaceOutlook outlook, ulong lastId, ulong recallBytes, CancellationToken end) =>
+        new TaskCompletionSource<IReadOnlyList<Client.SpaceDemand>>().Task.WaitAsync(end);
+
     public Task FailWaitingAsync(ulong ino, int errno, CancellationToken end) =>
         RunAsync(() => _volume.EndWaits(ino), end);
 
