@@ -34,6 +34,10 @@ internal static class CallerProcessName
         return null;
     }
 
+    /// <summary>Whether a thread belongs to smbd, whose processes may append their client to that name.</summary>
+    public static bool IsSamba(int thread) =>
+        Find(thread)?.Program.StartsWith("smbd", StringComparison.Ordinal) == true;
+
     private static string PathOf(int process, string name) =>
         string.Create(CultureInfo.InvariantCulture, $"/proc/{process}/{name}");
 }

@@ -23,10 +23,28 @@ internal sealed partial class FuseOperations
         }
 
         var (error, value) = await _fs.GetXattrAsync(request.Header.Node, request.Name, request.Interrupted);
+        if (error is FsError.None or FsError.NoXattr && request.Name.Span.SequenceEqual(SambaOfflineBit.XattrName))
+            (error, value) = await ShowOfflineAsync(request, error, value);
         if (error != FsError.None)
             request.Reply(error);
         else
             ReplySized(request, value);
+    }
+
+    // Only smbd gets the offline attribute: a backup would store it, and see a change at each release and recall.
+    private async ValueTask<(FsError Error, byte[] Value)> ShowOfflineAsync(
+        FuseRequest request, FsError found, byte[] value)
+    {
+        var (error, item) = await _fs.GetAttributesAsync(request.Header.Node, request.Interrupted);
+        if (error != FsError.None)
+            return (error, value);
+        bool isOffline = item.OfflineBlocks != 0UL;
+        byte[]? shown = found == FsError.None ? SambaOfflineBit.Change(value, isOffline)
+            : isOffline ? SambaOfflineBit.Alone
+            : null;
+        return shown is not null && CallerProcessName.IsSamba((int)request.Header.Pid)
+            ? (FsError.None, shown)
+            : (found, value);
     }
 
     private async ValueTask ListXattrAsync(FuseRequest request)
@@ -74,6 +92,8 @@ internal sealed partial class FuseOperations
         }
 
         byte[] value = request.Payload.Slice(name.Length + 1, (int)wanted.ValueBytes).ToArray();
+        if (name.Span.SequenceEqual(SambaOfflineBit.XattrName))
+            value = SambaOfflineBit.Change(value, isOffline: false) ?? value;
         var mode = wanted.Flags switch
         {
             create => XattrMode.Create,

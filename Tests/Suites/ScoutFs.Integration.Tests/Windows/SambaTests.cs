@@ -4,6 +4,7 @@ using System.Runtime.Versioning;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Cli.Mounts;
+using ScoutFs.Integration.Tests.Devices;
 
 namespace ScoutFs.Integration.Tests.Windows;
 
@@ -230,6 +231,45 @@ internal sealed class SambaTests
         });
         await UseWindowsAsync(static drive =>
             Assert.That(drive.GetSecurity(@"X:\dir\linux"), Has.Some.StartsWith("ACL:S-1-22-1-1003:0/")));
+    }
+
+    // No agent runs, so a command that read a released file would never return.
+    [Test]
+    public Task File_Released_IsOfflineOnlyForSambaAndUntilItIsStaged() => UseSambaAsync(samba =>
+    {
+        const string Dump = "getfattr -d -m - -e hex stored plain";
+        _ = samba.Run(
+            "put local stored; setea stored Note kept; utimes stored 2001:02:03-04:05:06 -1 -1 -1; setmode stored +sa");
+        _ = Shell("cp ../samba/local plain; touch -d 2011-12-13 plain");
+        string online = samba.Run("allinfo stored; allinfo plain");
+        string xattrs = Shell(Dump);
+
+        _ = Shell("for f in stored plain; do $0 release -V $($0 stat -s data_version $f) $f; done");
+        Assert.That(samba.Run("allinfo stored; allinfo plain"), Is.EqualTo(online
+            .Replace("attributes: SA (24)", "attributes: OSA (1024)", StringComparison.Ordinal)
+            .Replace("attributes:  (80)", "attributes: O (1000)", StringComparison.Ordinal)).And.Not.EqualTo(online));
+        Assert.That(samba.Run("ls"), Does.Match(@"stored +[A-Z]*o ").And.Match(@"plain +[A-Z]*o "));
+        _ = samba.Run("geteas stored; setmode stored +h; setmode stored -h; rename stored s; rename s stored");
+        _ = samba.GetSecurity("plain");
+        Assert.That(Shell(Dump), Is.EqualTo(xattrs));
+        _ = Shell("! getfattr -n user.DOSATTRIB plain");
+
+        _ = Shell("for f in stored plain; do $0 stage -V $($0 stat -s data_version $f) ../samba/local $f; done");
+        Assert.That(samba.Run("ls"), Does.Not.Match(@"(stored|plain) +[A-Z]*o "));
+
+        // Values with the bit, as a copy from another filesystem may bring: the oldest format, and the newest.
+        const string Version5 = "0x00000500050000001100000020";
+        Assert.That(Store("0x30783130323000"), Does.Contain("=0x3078323000"));
+        Assert.That(Store(Version5 + "1000000102030405060708"), Does.Contain(Version5 + "0000000102030405060708"));
+
+        string Store(string value) => Shell($"setfattr -n user.DOSATTRIB -v {value} plain; getfattr -d -e hex plain");
+    });
+
+    private string Shell(string script)
+    {
+        string cli = Path.Combine(AppContext.BaseDirectory, "../../ScoutFs.Cli/release/scoutfs");
+        Assert.That(TestDisk.TryRun("sh", out string text, "-ec", $"cd $1; {script}", cli, MountPoint), Is.True, text);
+        return text;
     }
 
     private async Task UseWindowsAsync(Action<WindowsDrive> use)
