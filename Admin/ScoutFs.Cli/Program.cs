@@ -94,6 +94,7 @@ internal static class Program
             UmountCommand.Create(),
             MountOptionsCommand.Create(),
             RecallsCommand.Create(),
+            ForwardRecallsCommand.Create(),
             LinkCommand.Create(),
             AcceptCommand.Create(),
             TrimCommand.Create(),

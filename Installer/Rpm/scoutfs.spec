@@ -52,6 +52,7 @@ chmod 755 .%{programs}/*.so
 %preun
 if [ "$1" = 0 ]; then
 %{require_unmounted}
+if [ -d /run/systemd/system ]; then systemctl stop 'scoutfs-forward-recalls@*.service' || :; fi
 fi
 
 %postun
@@ -61,6 +62,7 @@ if [ -d /run/systemd/system ]; then systemctl daemon-reload || :; fi
 if [ -d /run/systemd/system ]; then
   systemctl daemon-reload || :
   if systemctl --quiet is-enabled scoutfs-archiver.service; then systemctl start scoutfs-archiver.service || :; fi
+  systemctl try-restart 'scoutfs-forward-recalls@*.service' || :
 fi
 
 %files

@@ -38,6 +38,17 @@ public static class LinuxNodesText
         Parse(value) is not { IsEmpty: true }
         || (backup?.Length > sizeof(ulong) && AllowsAny(backup.AsSpan(sizeof(ulong))));
 
+    /// <summary>The addresses at which such a node may be mounted; null if the list is lost or invalid.</summary>
+    /// <param name="value">As for <see cref="MayBeMounted"/>.</param>
+    /// <param name="backup">As for <see cref="MayBeMounted"/>.</param>
+    public static ImmutableSortedSet<uint>? FindMountable(byte[]? value, byte[]? backup) => Parse(value) switch
+    {
+        { IsEmpty: false } allowed when backup?.Length > sizeof(ulong) =>
+            allowed.Union(Parse(backup.AsSpan(sizeof(ulong))) ?? []),
+        { IsEmpty: true } when MayBeMounted(value, backup) => null,
+        var allowed => allowed,
+    };
+
     /// <summary>Reads the list of a mounted volume and its backup for <see cref="MayBeMounted"/>.</summary>
     /// <param name="fsid">The volume.</param>
     /// <param name="read">Reads an xattr of its root directory; null or empty if there is none.</param>

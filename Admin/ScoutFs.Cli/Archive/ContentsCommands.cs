@@ -19,7 +19,7 @@ internal static class ContentsCommands
     /// <summary>Printed after a release on a volume that allows kernel-module nodes.</summary>
     public const string LinuxReadersWarning =
         "the volume allows Linux kernel-module nodes. A reader there waits until an agent on that node stages the "
-        + "file; scoutfs-archiver does not see it wait.";
+        + "file; scoutfs-archiver sees it wait only if \"scoutfs forward-recalls\" runs there.";
 
     private const ulong BlockBytes = FormatConstants.SmallBlockBytes;
     private const int PieceBytes = 1 << 20;

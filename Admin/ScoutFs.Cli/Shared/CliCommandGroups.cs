@@ -31,7 +31,7 @@ internal static class CliCommandGroups
         ("Archive interface commands",
             [
                 "stat", "recalls", "release", "stage", "data-waiting", "data-wait-err", "get-fiemap", "get-attr-x",
-                "set-attr-x", "setattr", "punch-offline", "move-blocks",
+                "set-attr-x", "setattr", "punch-offline", "move-blocks", "forward-recalls",
             ]),
         ("Index and search commands",
             [

@@ -24,6 +24,9 @@ internal sealed class ExclusionReview(
     private readonly string _policy = "exclude\n" + string.Concat(
         patterns.Order(StringComparer.Ordinal).Select(line => line + "\n"));
 
+    /// <summary>Whether <see cref="GatewayFlags.NoCopy"/> excludes files too.</summary>
+    public bool ServesGateway { get; init; }
+
     /// <summary>A rename of a directory can end the exclusion of a file.</summary>
     public bool NeedsRepeating => _excluded.NeedsPaths;
 
@@ -32,7 +35,7 @@ internal sealed class ExclusionReview(
     public async Task ApplyPolicyAsync(ulong fsid, ChangePositions positions, CancellationToken cancellationToken)
     {
         bool ignoresCase = (await volume.GetNamesAsync(cancellationToken)).Shared.IgnoresCase;
-        string policy = ignoresCase ? "ignore case\n" + _policy : _policy;
+        string policy = (ServesGateway ? "versitygw\n" : "") + (ignoresCase ? "ignore case\n" : "") + _policy;
         if (await store.ReadTextAsync(ArchiveKeys.Policy(fsid), cancellationToken) == policy)
             return;
         ulong committed = await volume.GetCommittedSeqAsync(cancellationToken);

@@ -49,6 +49,9 @@ internal sealed record ArchiveStatus
     /// <summary>The mounts on which operations wait for a recall, and whether an archiver serves each.</summary>
     public IReadOnlyList<(WaitingMount Mount, bool IsServed)> Waiting { get; init; } = [];
 
+    /// <summary>The mounts that forward their waits to the archivers, or should.</summary>
+    public Forwarders Forwarders { get; init; } = Forwarders.None;
+
     /// <summary>Files that are marked as damaged, counted up to <see cref="MaxMarked"/>.</summary>
     public int MarkedCount { get; init; }
 
@@ -158,8 +161,12 @@ internal sealed record ArchiveStatus
 
     private IEnumerable<string> ListWaits(ArchiverSettings settings)
     {
+        foreach (string problem in Forwarders.ListProblems(settings, Time, isArchiverRunning: Alive.Count > 0))
+            yield return problem;
         foreach (var (mount, isServed) in Waiting)
         {
+            if (Forwarders.Started.Any(forwarder => forwarder.Rid == mount.MountId))
+                continue;
             string node = mount.Address is null ? "this node" : $"the node {mount.Address} (mount {mount.MountId:x16})";
             if (!isServed)
             {

@@ -67,8 +67,10 @@ internal sealed class StatusReader(IArchiveVolume volume, ArchiveView store, Tim
         long since = movers.Values.Select(record => record.Time).DefaultIfEmpty().Max()
             - (2 * (long)MoverGroup.Timeout.TotalSeconds);
         long now = time.GetUtcNow().ToUnixTimeSeconds();
+        var forwarders = await Forwarders.ReadAsync(volume, cancellationToken);
         return new ArchiveStatus
         {
+            Forwarders = forwarders,
             Fsid = space.Fsid,
             UsedPercent = space.UsedPercent,
             Alive = alive,

@@ -38,8 +38,8 @@ internal sealed class ExcludedPaths(IReadOnlyList<string> patterns)
     public async Task<bool> CoversAsync(
         IArchiveVolume volume, InodeDescription file, CancellationToken cancellationToken)
     {
-        if (!file.Inode.IsFile || _ofNames.Count + _ofPaths.Count == 0)
-            return false;
+        if (!file.Inode.IsFile || _ofNames.Count + _ofPaths.Count == 0 || file.NeedsNoCopy)
+            return file.NeedsNoCopy;
         var paths = NeedsPaths ? await volume.ListPathsAsync(file.Inode.Ino, cancellationToken) : [];
         var rules = (await volume.GetNamesAsync(cancellationToken)).Shared;
         return Covers([.. file.Links.Select(link => RecordText.Decode(link.Name))], paths, rules);
@@ -52,6 +52,8 @@ internal sealed class ExcludedPaths(IReadOnlyList<string> patterns)
         if (file.IsDamaged)
             return FilePlan.ForMarked(file);
         var plan = FilePlan.ForArchiving(file.Inode, InodeRecords.TagOf(file), isExcluded: false);
+        if (plan.Step == FileStep.Copy && file.NeedsNoCopy)
+            return new FilePlan(FileStep.Exclude, FilePlan.NoCopyReason);
         return plan.Step == FileStep.Copy && await CoversAsync(volume, file, cancellationToken)
             ? FilePlan.ForArchiving(file.Inode, InodeRecords.TagOf(file), isExcluded: true)
             : plan;

@@ -21,6 +21,9 @@ internal sealed record FilePlan(FileStep Step, string Reason)
     /// <summary>Why an excluded file is not released.</summary>
     public const string ExcludedReason = "The configuration excludes it (archive.exclude).";
 
+    /// <summary>Why a part of a multipart upload is neither copied nor released.</summary>
+    public const string NoCopyReason = $"versitygw has marked it as needing no copy (flag 4 in {GatewayXattr.Name}).";
+
     /// <summary>Why an offline file that has lost its tag cannot be recalled.</summary>
     public const string UntaggedReason =
         "Its data is offline, it has lost the archiver's xattr, and the catalogue has only other versions of it. "
@@ -79,6 +82,7 @@ internal sealed record FilePlan(FileStep Step, string Reason)
     {
         { IsDamaged: true } => ForMarked(file).Reason,
         { IsPinned: true } => PinnedReason,
+        { NeedsNoCopy: true } => NoCopyReason,
         _ => null,
     };
 

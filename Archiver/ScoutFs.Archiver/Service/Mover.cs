@@ -120,6 +120,8 @@ internal sealed class Mover : IDisposable
             await Task.WhenAll(
                 KeepAsync(For("recall", _recalls.RunAsync), mount),
                 KeepAsync(_relief.WatchAsync, mount),
+                KeepAsync(ServeForwardersAsync, mount, endsWhenDone: true),
+                _settings.ServesGateway ? KeepAsync(ServeGatewayAsync, mount, endsWhenDone: true) : Task.CompletedTask,
                 KeepAsync(For("repair", Copies.RepairAsync), mount),
                 KeepAsync(Copies.WatchAsync, mount, endsWhenDone: true),
                 _settings.MetricsAddress is null ? Task.CompletedTask : KeepAsync(Health.RunAsync, mount),
@@ -191,6 +193,15 @@ internal sealed class Mover : IDisposable
     // Volume-wide work is done by the running mover whose name sorts first.
     private bool IsLeader() => _group!.Alive is [var first, ..] && first == _settings.Name;
 
+    // Recalls do not wait for the join, which needs a store that takes writes.
+    private bool LeadsRecalls() => _group is not { Alive.Count: > 0 } || IsLeader();
+
+    private Task ServeForwardersAsync(CancellationToken cancellationToken) =>
+        new ForwardedRecalls(_volume, _report, _time).RunAsync(LeadsRecalls, cancellationToken);
+
+    private Task ServeGatewayAsync(CancellationToken cancellationToken) =>
+        new GatewayRecalls(_volume, _report, _time).RunAsync(LeadsRecalls, cancellationToken);
+
     private bool LeadsReplication() => _group!.LeadsReplication;
 
     private ChangeArchiver MakeArchiver(LargeFileQueue? large = null, Action? sliceUploaded = null) =>
@@ -250,7 +261,10 @@ internal sealed class Mover : IDisposable
 
     private async Task<ExclusionReview> BeginReviewAsync(CancellationToken cancellationToken)
     {
-        var review = new ExclusionReview(_volume, _store, _settings.Archive.Exclude, _report);
+        var review = new ExclusionReview(_volume, _store, _settings.Archive.Exclude, _report)
+        {
+            ServesGateway = _settings.ServesGateway,
+        };
         if (review.NeedsRepeating)
             await review.ReviewAsync(_shares, cancellationToken);
         await review.ApplyPolicyAsync(_life!.Number, _positions, cancellationToken);
@@ -368,7 +382,8 @@ internal sealed class Mover : IDisposable
         await WriteVolumeRecordAsync(cancellationToken);
         await MaintenanceTimes.NoteBeganAsync(_store, life.Number, _time, cancellationToken);
         (_group.MountId, _group.IsBrief) = (_volume.MountId, _isOnce);
-        _group.Exclude = $"[{string.Join(", ", _settings.Archive.Exclude.Order(StringComparer.Ordinal))}]";
+        _group.Exclude = $"[{string.Join(", ", _settings.Archive.Exclude.Order(StringComparer.Ordinal))}]"
+            + (_settings.ServesGateway ? " with the key versitygw" : "");
         _group.KeepDays = ArchiveRetention.DaysStatedBy(_settings.Clean);
         _group.Policies = _settings.Release.ToDigest();
         await _group.BeatAsync(_positions, cancellationToken);

@@ -84,6 +84,15 @@ internal class ArchiverHost
         string mountPoint, string archiveId, CancellationToken cancellationToken) =>
         await ClientVolume.OpenAsync(mountPoint, archiveId, cancellationToken);
 
+    /// <summary>The same for the volume of a configuration.</summary>
+    public async Task<IArchiveVolume> OpenVolumeAsync(
+        ArchiverSettings settings, string archiveId, CancellationToken cancellationToken)
+    {
+        var volume = await OpenVolumeAsync(settings.Volume, archiveId, cancellationToken);
+        (volume as ClientVolume)?.ReadsGatewayFlags = settings.ServesGateway;
+        return volume;
+    }
+
     /// <inheritdoc cref="NameLock.Take"/>
     public virtual IDisposable? TakeNameLock(string name, ulong fsid, string store) =>
         NameLock.Take(StateDirectory.Prepare("archivers"), name, fsid, store);

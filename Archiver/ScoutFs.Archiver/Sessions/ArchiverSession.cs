@@ -55,7 +55,7 @@ internal sealed class ArchiverSession(
         try
         {
             return new ArchiverSession(
-                settings, await host.OpenVolumeAsync(settings.Volume, stores.ArchiveId, cancellationToken), stores)
+                settings, await host.OpenVolumeAsync(settings, stores.ArchiveId, cancellationToken), stores)
             {
                 Tapes = stores.HasTape ? new TapeMovers(host, settings) : null,
             };

@@ -54,6 +54,7 @@ internal static class ArchiverConfiguration
         {
             Volume = volume,
             Name = name,
+            ServesGateway = reader.Choice("versitygw", ("true", true), ("false", false)),
             Store = stores[0],
             MoreStores = [.. stores.Skip(1)],
             MetricsAddress = metricsAddress,

@@ -14,6 +14,9 @@ internal sealed record ArchiverSettings
     /// <summary>Name of this mover among those of the volume.</summary>
     public required string Name { get; init; }
 
+    /// <summary>Whether the flags that the S3 gateway versitygw sets on files are honored.</summary>
+    public bool ServesGateway { get; init; }
+
     /// <summary>Where <c>run</c> serves metrics; null: nowhere.</summary>
     public IPEndPoint? MetricsAddress { get; init; }
 

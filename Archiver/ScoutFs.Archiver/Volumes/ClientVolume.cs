@@ -10,14 +10,12 @@ using System.Runtime.InteropServices;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.AdminApi;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Client;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
 using static ScoutFs.Archiver.Volumes.ClientCalls;
-using Session = ScoutFs.Cluster.Grpc.Admin.Session;
 
 namespace ScoutFs.Archiver.Volumes;
 
@@ -59,6 +57,9 @@ internal sealed class ClientVolume : IArchiveVolume
 
     /// <summary>Where it is mounted.</summary>
     public string MountPoint => _volume.MountPoint;
+
+    /// <summary>Whether descriptions have their <see cref="InodeDescription.GatewayFlags"/>.</summary>
+    public bool ReadsGatewayFlags { get; set; }
 
     /// <summary>Finds the volume of a mount point.</summary>
     /// <param name="mountPoint">The mount point.</param>
@@ -163,6 +164,9 @@ internal sealed class ClientVolume : IArchiveVolume
     /// <inheritdoc/>
     public Task<bool> MayHaveLinuxNodesAsync(CancellationToken cancellationToken) => LinuxNodesText.MayBeMountedAsync(
         _volume.Fsid, async name => await RunAsync(_volume.GetXattrAsync(InodeState.RootIno, name, cancellationToken)));
+
+    /// <inheritdoc/>
+    public IRecallRequests OpenRequests() => new ClientRequests(_volume, MountId);
 
     /// <inheritdoc/>
     public async ValueTask<VolumeNames> GetNamesAsync(CancellationToken cancellationToken)
@@ -589,12 +593,12 @@ internal sealed class ClientVolume : IArchiveVolume
         var names = await ListNamesAsync(InodeState.RootIno, cancellationToken);
         if (names.All(name => (WaitNotice.RidOf(name) ?? MountId) == MountId))
             return mounts;
-        foreach (var session in (await ListSessionsAsync(cancellationToken)).Where(session => !session.IsOwn))
+        using var requests = OpenRequests();
+        foreach (var (rid, address) in (await requests.ListMountsAsync(cancellationToken)).Where(m => m.Key != MountId))
         {
-            string name = WaitNotice.NameOf(session.Rid);
-            byte[]? value = await RunAsync(_volume.GetXattrAsync(InodeState.RootIno, name, cancellationToken));
+            byte[]? value = await requests.ReadRootXattrAsync(WaitNotice.NameOf(rid), cancellationToken);
             if (long.TryParse(value, CultureInfo.InvariantCulture, out long ms) && ms is > 0 and < MaxMs)
-                mounts.Add(new WaitingMount(session.Rid, session.Address, DateTimeOffset.FromUnixTimeMilliseconds(ms)));
+                mounts.Add(new WaitingMount(rid, address, DateTimeOffset.FromUnixTimeMilliseconds(ms)));
         }
 
         return mounts;
@@ -667,20 +671,6 @@ internal sealed class ClientVolume : IArchiveVolume
         name == FileTag.Name || ReleaseIndex.IsAttribute(name) || ReleasedCopy.VersionOf(name) is not null
         || EpochMarker.IsAttribute(name) || WaitNotice.RidOf(name) is not null;
 
-    private async Task<IReadOnlyList<Session>> ListSessionsAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            using var node = await NodeAdminClient.FindAsync(MountPoint, cancellationToken)
-                ?? throw new VolumeCallException(VolumeFault.Lost, $"The node of {MountPoint} does not respond.");
-            return await node.ListSessionsAsync(cancellationToken);
-        }
-        catch (NodeAdminException exception)
-        {
-            throw new VolumeCallException(VolumeFault.Refused, exception.Message, exception);
-        }
-    }
-
     [MemberNotNull(nameof(_volume))]
     private void Bind(VolumeState state)
     {
@@ -725,6 +715,7 @@ internal sealed class ClientVolume : IArchiveVolume
             !_hasIndex || file.Xattrs.Keys.Any(ReleaseIndex.IsAttribute))
         {
             KeptBlocks = note?.KeptBlocks ?? 0,
+            GatewayFlags = ReadsGatewayFlags ? GatewayXattr.FlagsOf(others) : GatewayFlags.None,
         };
     }
 

@@ -48,6 +48,9 @@ internal interface IArchiveVolume : IDisposable
     /// <summary>Whether a node that runs the Linux kernel module may be mounted.</summary>
     Task<bool> MayHaveLinuxNodesAsync(CancellationToken cancellationToken);
 
+    /// <summary>Opens the calls for recalls on behalf of other nodes; null if the volume has none.</summary>
+    IRecallRequests? OpenRequests() => null;
+
     /// <summary>How names are compared. The result may be some seconds old.</summary>
     ValueTask<VolumeNames> GetNamesAsync(CancellationToken cancellationToken);
 

@@ -25,6 +25,12 @@ internal sealed record InodeDescription(
     /// <summary>How many 4 KiB blocks at its start the last release left online.</summary>
     public ulong KeptBlocks { get; init; }
 
+    /// <summary>What versitygw has asked for; none unless the configuration honors that.</summary>
+    public GatewayFlags GatewayFlags { get; init; }
+
+    /// <summary>Its data is neither copied nor released, as if it were excluded.</summary>
+    public bool NeedsNoCopy => Inode.IsFile && GatewayFlags.HasFlag(GatewayFlags.NoCopy);
+
     /// <summary>It has online data beyond what its last release left, so it belongs in the release index.</summary>
     public bool HasReleasableData => Inode.OnlineBlocks > (Inode.OfflineBlocks > 0 ? KeptBlocks : 0);
 

@@ -16,7 +16,8 @@ internal static class ReleasedFiles
     private const int BatchInodes = 1024;
     private const int MaxPathBytes = 4096;
     private const string Advice = "A read of a released file on a kernel-module node waits until another node recalls "
-        + "it. Recall all files with \"scoutfs-archiver recall\" before you mount there.";
+        + "it. Run \"scoutfs forward-recalls\" there, or recall all files with \"scoutfs-archiver recall\" before you "
+        + "mount there.";
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 

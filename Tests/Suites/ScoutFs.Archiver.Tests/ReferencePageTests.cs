@@ -32,6 +32,8 @@ internal sealed partial class ReferencePageTests
     [
         ("volume", "Mount point of the volume.", null),
         ("name", "Name of this archiver among those of the volume.", "host name and mount point"),
+        ("versitygw", "Honors the flags with which that S3 gateway [requests recalls](../how-to/share-over-s3.md) and "
+            + "marks files that need no copy.", null),
         ("metricsAddress", "Address and port for [metrics](metrics.md) and health. Any but a loopback address needs "
             + "[TLS and authentication](../how-to/monitor.md#scrape-from-another-host).", null),
         ("metrics.certificate", "Absolute path of the TLS certificate for `metricsAddress`: PEM with any "
@@ -66,7 +68,7 @@ internal sealed partial class ReferencePageTests
         ("release.order", "Which files are released first: the least recently used, or the largest.", null),
         ("release.copies", "Number of stores that must have a verified copy before a release, or `all`.", null),
         ("release.stores", "Names of stores that must be among them.", null),
-        ("release.linuxReadersServed", "Releases files even if the volume allows kernel-module nodes. Set it only if "
+        ("release.linuxReadersServed", "Releases files even if kernel-module nodes run no forwarder. Set it only if "
             + "another agent stages files for those nodes.", null),
         ("policies[].path", "Directory that the policy applies to, from the root of the volume.", "required"),
         ("policies[].release", "`false` keeps the files below the directory online.", "inherited"),

@@ -62,6 +62,7 @@ internal sealed class CliEmptyOperandTests
             ["repair", "--dry-run", "META", "DATA"],
             ["metadump", "META", "DATA", "FILE"],
             ["recalls", "PATH"],
+            ["forward-recalls", "MOUNTPOINT"],
             ["disks", "DISK"],
             ["mkfs", "-Q", "0,10.0.0.1,5000", "META", "DATA"],
             ["print", "META"],

@@ -34,6 +34,9 @@ internal sealed class KernelArchiveFile : IArchiveFile
         _handle = handle;
     }
 
+    /// <summary>The descriptor, for other system calls.</summary>
+    public SafeFileHandle Handle => _handle;
+
     /// <summary>Opens a file or directory.</summary>
     /// <exception cref="ArchiveCallException">It cannot be opened.</exception>
     public static KernelArchiveFile Open(string path, bool isWriting) =>
