@@ -60,11 +60,8 @@ internal sealed class FolderReadahead(
         }
     }
 
-    private static int StepsOf(Place place) => place.IsFolder ? FolderSteps : 1;
-
-    private static bool IsOffline(InodeDescription file) => file.Inode is { IsFile: true, OfflineBlocks: > 0 };
-
-    private async Task FollowAsync(RecallRequest wait, CancellationToken cancellationToken)
+    /// <summary>Handles one wait. Not concurrently with itself.</summary>
+    public async Task FollowAsync(RecallRequest wait, CancellationToken cancellationToken)
     {
         var reader = Array.Find(_readers, one => one.Has(wait.Ino));
 
@@ -87,6 +84,10 @@ internal sealed class FolderReadahead(
         if (reader is { Frontier: { } frontier, IsBilled: false })
             await PlanAsync(reader, frontier, cancellationToken);
     }
+
+    private static int StepsOf(Place place) => place.IsFolder ? FolderSteps : 1;
+
+    private static bool IsOffline(InodeDescription file) => file.Inode is { IsFile: true, OfflineBlocks: > 0 };
 
     // Finds the reader whose next offline file this is, and lets it continue from there.
     private async Task<FolderReader?> FindReaderAsync(string program, Place place, CancellationToken cancellationToken)

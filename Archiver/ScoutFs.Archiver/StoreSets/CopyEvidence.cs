@@ -44,6 +44,7 @@ internal sealed class CopyEvidence(IObjectStore store, string location, TimeProv
     private readonly string _place = EvidenceNote.DigestOf(location.TrimEnd('/'));
     private readonly ConcurrentDictionary<string, (EvidenceNote Note, long Since)> _cached = new();
     private readonly KeyedLock<string> _saving = new();
+    private readonly RareObjects _notes = new(store, time);
     private readonly Lock _lock = new();
 
     // Guarded by _lock. The starts of the pieces that were read, their bytes, and the time of the first.
@@ -189,6 +190,8 @@ internal sealed class CopyEvidence(IObjectStore store, string location, TimeProv
     private async Task MergeAsync(Subject subject, Dictionary<ulong, long> added, CancellationToken cancellationToken)
     {
         var (key, mapKey, before) = subject;
+        if (before is null && !await _notes.MayHaveAsync(ObjectKind.Verified.KeyFor(key), cancellationToken))
+            return;
         using var held = await _saving.EnterAsync(key, cancellationToken);
         var note = await ReadAsync(key, cancellationToken);
         if (before is not null && (note is null || !Matches(note, before)))

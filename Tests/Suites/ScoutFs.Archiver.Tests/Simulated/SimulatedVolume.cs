@@ -329,9 +329,8 @@ internal sealed class SimulatedVolume : IArchiveVolume
         return Task.CompletedTask;
     }
 
-    public IAsyncEnumerable<ChangedInode> ListUncommittedAsync(
-        ulong committedSeq, CancellationToken cancellationToken) =>
-        ListChangesAsync(committedSeq + 1, ulong.MaxValue, cancellationToken);
+    public IAsyncEnumerable<ChangedInode> ListUncommittedAsync(ulong committedSeq, CancellationToken end) =>
+        ListChangesAsync(committedSeq + 1, ulong.MaxValue, end);
 
     public Task<bool> MayHaveLinuxNodesAsync(CancellationToken cancellationToken) => Task.FromResult(MayHaveLinuxNodes);
 
@@ -546,10 +545,8 @@ internal sealed class SimulatedVolume : IArchiveVolume
     {
         lock (_mutex)
         {
-            return _inodes.Values.Where(inode => ino == RootIno && inode.Ino != RootIno)
-                .Select(inode => (inode.Ino, inode.Name, inode.ToState().IsDirectory))
-                .ToList()
-                .ToAsyncEnumerable();
+            return _inodes.Values.Where(inode => inode.Directory == ino && inode.Ino != RootIno)
+                .Select(inode => (inode.Ino, inode.Name, inode.ToState().IsDirectory)).ToList().ToAsyncEnumerable();
         }
     }
 
@@ -706,8 +703,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
         return Task.CompletedTask;
     }
 
-    public Task PunchAsync(
-        ulong ino, ulong version, ulong offset, ulong length, CancellationToken cancellationToken) =>
+    public Task PunchAsync(ulong ino, ulong version, ulong offset, ulong length, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
 
     public ValueTask<VolumeNames> GetNamesAsync(CancellationToken cancellationToken) => new(VolumeNames.Exact);
@@ -734,10 +730,8 @@ internal sealed class SimulatedVolume : IArchiveVolume
     public Task<IReadOnlyList<WaitingProgram>> ListWaitingAsync(ulong ino, CancellationToken cancellationToken)
     {
         lock (_mutex)
-        {
-            return Task.FromResult<IReadOnlyList<WaitingProgram>>(
-                [.. Waiting.Where(one => one.Ino == ino && !FailedWaits.Contains(ino) && Read(ino) is null)]);
-        }
+            return Task.FromResult<IReadOnlyList<WaitingProgram>>([.. Waiting.Where(IsOpen)]);
+        bool IsOpen(WaitingProgram one) => one.Ino == ino && !FailedWaits.Contains(ino) && Read(ino) is null;
     }
 
     public Task<IReadOnlyList<WaitingMount>> ListWaitingMountsAsync(CancellationToken cancellationToken) =>
@@ -766,6 +760,12 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     public Task ExtendWaitsAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
         Task.FromResult(WaitTimeout = timeout);
+
+    public SimulatedDemands Demands { get; } = new();
+
+    public Task<IReadOnlyList<Client.SpaceDemand>> PollSpaceDemandsAsync(
+        Client.SpaceOutlook outlook, ulong lastId, ulong recallBytes, CancellationToken cancellationToken) =>
+        Demands.PollAsync(outlook, lastId, cancellationToken);
 
     public Task FailWaitingAsync(ulong ino, int errno, CancellationToken cancellationToken)
     {

@@ -20,6 +20,7 @@ using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Client;
+using ScoutFs.Service.Lifecycle;
 using ScoutFs.Volume.Mounting;
 
 namespace ScoutFs.Service.Tests.Archiving;
@@ -37,20 +38,23 @@ internal sealed class ArchivedDrive : IAsyncDisposable
     private readonly ConcurrentQueue<string> _messages = [];
     private readonly MoverReport _report;
     private readonly ArchiverSettings _settings;
+    private readonly long? _dataBytes;
     private ulong _volumeCount;
     private ServedDrive _drive = null!;
     private ArchiverSession _session = null!;
     private CancellationTokenSource _stop = null!;
     private Task _recalls = Task.CompletedTask;
 
-    private ArchivedDrive(string[] kept, string[] exclude)
+    private ArchivedDrive(string[] kept, string[] exclude, long? dataBytes = null)
     {
+        _dataBytes = dataBytes;
         _report = new MoverReport(TimeProvider.System, _messages.Enqueue, _ => { });
         string file = Path.Join(_directory.FullName, "archiver.json");
-        File.WriteAllText(file, JsonSerializer.Serialize(new
+        var (volume, store) = ("/mnt/test", new { directory = _directory.CreateSubdirectory("store").FullName });
+        File.WriteAllText(file, JsonSerializer.Serialize<object>(dataBytes is not null ? new { volume, store } : new
         {
-            volume = "/mnt/test",
-            store = new { directory = _directory.CreateSubdirectory("store").FullName },
+            volume,
+            store,
             archive = new { quietSeconds = 0, exclude },
             release = new { startPercent = 0, stopPercent = 0, minAgeHours = 0, minSize = "0" },
             policies = kept.Select(path => new { path, release = false })
@@ -61,6 +65,9 @@ internal sealed class ArchivedDrive : IAsyncDisposable
 
     /// <summary>The current drive.</summary>
     public DriveFiles Files => _drive.Files;
+
+    /// <summary>Its node.</summary>
+    public VolumeNode Node => _drive.Service.Node;
 
     /// <summary>The settings of the volume.</summary>
     public SettingStore VolumeSettings => _drive.Service.Node.Mount!.FileSystem.Settings;
@@ -77,9 +84,15 @@ internal sealed class ArchivedDrive : IAsyncDisposable
     /// <summary>Makes the volume and the archive.</summary>
     /// <param name="kept">Directories whose policy forbids releases.</param>
     /// <param name="exclude">The value of archive.exclude.</param>
-    public static async Task<ArchivedDrive> CreateAsync(string[]? kept = null, string[]? exclude = null)
+    public static Task<ArchivedDrive> CreateAsync(string[]? kept = null, string[]? exclude = null) =>
+        StartAsync(new ArchivedDrive(kept ?? [], exclude ?? []));
+
+    /// <summary>Makes a small volume instead, beside <c>run</c> with its default settings.</summary>
+    public static Task<ArchivedDrive> CreateWithDefaultsAsync(long dataBytes) =>
+        StartAsync(new ArchivedDrive([], [], dataBytes));
+
+    private static async Task<ArchivedDrive> StartAsync(ArchivedDrive archived)
     {
-        var archived = new ArchivedDrive(kept ?? [], exclude ?? []);
         using (var setup = new StoreSetup(archived._settings.Stores, new ArchiverHost().OpenStore, TimeProvider.System))
         {
             await setup.InspectAsync([], None);
@@ -192,10 +205,19 @@ internal sealed class ArchivedDrive : IAsyncDisposable
 
     private async Task MountAsync()
     {
-        _drive = await ServedDrive.MountAsync(++_volumeCount);
+        _drive = await ServedDrive.MountAsync(++_volumeCount, dataBytes: _dataBytes ?? ServedDrive.DeviceBytes);
         _session = await OpenAsync(isWindows: true);
         _stop = new CancellationTokenSource();
-        _recalls = ServeRecallsAsync();
+        _recalls = _dataBytes is null ? ServeRecallsAsync() : RunAsync();
+        while (_dataBytes is not null && !await Store.ListAsync("volumes/", None).AnyAsync())
+            await Task.Delay(10);
+    }
+
+    private async Task RunAsync()
+    {
+        await using var session = await OpenAsync(isWindows: true);
+        using var mover = new Mover(session.Volume, session.Store, _settings, _report, TimeProvider.System);
+        await mover.RunAsync(_stop.Token);
     }
 
     private async Task ServeRecallsAsync()

@@ -17,7 +17,8 @@ namespace ScoutFs.Service.Tests.Archiving;
 /// <summary>A node whose volume, made as on Windows, is drive X: of the simulated WinFsp.</summary>
 internal sealed class ServedDrive(TestService service, DriveFiles files) : IAsyncDisposable
 {
-    private const long DeviceBytes = 12L << 30;
+    /// <summary>The default size of each device.</summary>
+    public const long DeviceBytes = 12L << 30;
 
     /// <summary>The node.</summary>
     public TestService Service => service;
@@ -31,12 +32,13 @@ internal sealed class ServedDrive(TestService service, DriveFiles files) : IAsyn
         Func<IBlockDevice, IBlockDevice, Task>? prepare = null,
         string? mountPoint = null,
         int recallSeconds = 60,
-        TimeSpan? hangLimit = null)
+        TimeSpan? hangLimit = null,
+        long dataBytes = DeviceBytes)
     {
-        var (meta, data) = (new MemoryBlockDevice("meta", DeviceBytes), new MemoryBlockDevice("data", DeviceBytes));
+        var (meta, data) = (new MemoryBlockDevice("meta", DeviceBytes), new MemoryBlockDevice("data", dataBytes));
         var request = new FormatRequest { Slots = [new QuorumSlot(0, 0x7f000001, 4000)], AllowSmall = true };
         var plan = FormatPlan.Create(
-            DataVolumeAcl.ApplyTo(request, null), DeviceBytes, DeviceBytes, new Prng(seed), DateTimeOffset.UnixEpoch);
+            DataVolumeAcl.ApplyTo(request, null), DeviceBytes, (ulong)dataBytes, new Prng(seed), DateTimeOffset.UnixEpoch);
         await Formatter.FormatAsync(meta, data, plan, default);
         await (prepare?.Invoke(meta, data) ?? Task.CompletedTask);
         var service = await TestService.ListenAsync(volume: (meta, data), mountPoint: mountPoint);

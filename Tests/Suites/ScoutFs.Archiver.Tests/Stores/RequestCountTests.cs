@@ -1,0 +1,81 @@
+using System;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using Microsoft.Extensions.Time.Testing;
+using NUnit.Framework;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Tests.Simulated;
+
+namespace ScoutFs.Archiver.Tests.Stores;
+
+/// <summary>The requests that are saved, and how many run together.</summary>
+internal sealed class RequestCountTests
+{
+    private static readonly CancellationToken None = CancellationToken.None;
+
+    [Test]
+    public async Task Creates_OnAServiceThatHonorsTheCondition_StopAskingFirst([Values] bool honors)
+    {
+        using var server = new ScriptedS3();
+        string last = "";
+        server.Respond = request =>
+        {
+            string line = request[..request.IndexOf('\n', StringComparison.Ordinal)];
+            bool isRepeated = line == last;
+            last = line;
+            return ScriptedS3.Response(line[0] == 'H' ? 404 : isRepeated && honors ? 412 : 200, "");
+        };
+        using var store = server.OpenStore(TimeSpan.FromMinutes(1));
+        for (int i = 0; i < 20; i++)
+            Assert.That(await store.TryWriteNewTextAsync($"key{i}", "text", None));
+        Assert.That(server.Requests.Count(request => request[0] == 'H'), Is.EqualTo(honors ? 8 : 20));
+    }
+
+    [Test]
+    public async Task Read_OfAWholeObject_AnswersItsAssessment([Values(0, 1, 2)] int wholeReads)
+    {
+        const string Tag = "\"one-1\"";
+        using var server = new ScriptedS3 { Respond = _ => ScriptedS3.Response(200, "abc", header: $"ETag: {Tag}") };
+        using var store = server.OpenStore(TimeSpan.FromMinutes(1));
+        var found = await ReadWitness.RunAsync(
+            store,
+            "key",
+            async () =>
+            {
+                for (int i = 0; i < Math.Max(wholeReads, 1); i++)
+                    await (await store.OpenAsync("key", 0, wholeReads == 0 ? 2 : null, None)).DisposeAsync();
+            },
+            None);
+        Assert.That(found?.Version, Is.EqualTo(wholeReads == 1 ? Tag : null));
+        Assert.That(server.Requests, Has.All.StartWith("GET"));
+        Assert.That(ReadWitness.Find("key"), Is.Null);
+    }
+
+    [Test]
+    public async Task RareObject_AmongManyThatAreAskedFor_IsFoundWithinSeconds()
+    {
+        var time = new FakeTimeProvider();
+        using var store = new SimulatedStore();
+        var rare = new RareObjects(store, time);
+        await store.WriteTextAsync("folder/15", "", None);
+        Assert.That(await AskAsync(), Is.EqualTo([0, 1, 2, 3, 4, 5, 6, 7, 15]));
+        await store.WriteTextAsync("folder/16", "", None);
+        time.Advance(TimeSpan.FromSeconds(3));
+        Assert.That(await AskAsync(), Is.EqualTo([15, 16]));
+
+        async Task<int[]> AskAsync() => await AsyncEnumerable.Range(0, 20)
+            .Where((i, end) => new(rare.MayHaveAsync($"folder/{i}", end))).ToArrayAsync();
+    }
+
+    [TestCase(0, 2, 4)]
+    [TestCase(10, 2, 12)]
+    [TestCase(30, 2, 24)]
+    [TestCase(300, 1, 32)]
+    [TestCase(300, 64, 4)]
+    public void Concurrency_ByLatency_StaysWithinItsMemory(int milliseconds, int mebibytes, int count) => Assert.That(
+        Concurrency.Widen(
+            4, TimeSpan.FromMilliseconds(milliseconds), Enumerable.Repeat((ulong)mebibytes << 20, 100), 48 << 20),
+        Is.EqualTo(count));
+}

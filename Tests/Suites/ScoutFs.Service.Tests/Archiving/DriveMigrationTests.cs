@@ -1,0 +1,49 @@
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using NUnit.Framework;
+
+namespace ScoutFs.Service.Tests.Archiving;
+
+/// <summary>More data than fits on a Windows drive, beside an archiver with its default settings.</summary>
+[CancelAfter(600_000)]
+internal sealed class DriveMigrationTests
+{
+    private const int DataBytes = 32 << 20;
+    private const int FileBytes = 4 << 20;
+    private const uint DiskFull = 112;
+
+    [Test]
+    public async Task Files_OfTenTimesTheVolume_AreCopiedInAndReadOut(CancellationToken end)
+    {
+        await using var drive = await ArchivedDrive.CreateWithDefaultsAsync(DataBytes);
+        var numbers = Enumerable.Range(0, 10 * DataBytes / FileBytes).ToList();
+        foreach (int number in numbers)
+        {
+            // As CopyFile does, with a preallocation, with large writes, and with small ones.
+            string text = TextOf(number);
+            Assert.That(drive.Files.Write($"/{number:d3}", number % 3 == 0 ? text : ""), Is.Zero, drive.Messages);
+            if (number % 3 == 1)
+                Assert.That(drive.Files.Resize($"/{number:d3}", FileBytes), Is.Zero, drive.Messages);
+            for (int at = 0; number % 3 != 0 && at < FileBytes; at += 1 << 20)
+                Assert.That(drive.Files.WriteAt($"/{number:d3}", at, text.Substring(at, 1 << 20)), Is.Zero, drive.Messages);
+            end.ThrowIfCancellationRequested();
+        }
+
+        Assert.That(numbers.Where(number => drive.Files.Read($"/{number:d3}", FileBytes) != TextOf(number)), Is.Empty);
+    }
+
+    [Test]
+    public async Task File_ThatCannotFit_FailsWithTheReason(CancellationToken end)
+    {
+        await using var drive = await ArchivedDrive.CreateWithDefaultsAsync(DataBytes);
+        Assert.That(drive.Files.Write("/large", ""), Is.Zero);
+        uint error = 0;
+        for (int i = 0; error == 0 && i < 2 * DataBytes / FileBytes; i++)
+            error = drive.Files.WriteAt("/large", -1, TextOf(i));
+        Assert.That(error, Is.EqualTo(DiskFull));
+        Assert.That((await drive.Node.GetStatusAsync(end)).SpaceRefusal, Does.Contain("may release no further file"));
+    }
+
+    private static string TextOf(int number) => string.Concat(Enumerable.Repeat($"{number:d7}\n", FileBytes / 8));
+}
