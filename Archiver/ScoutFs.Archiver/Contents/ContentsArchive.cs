@@ -211,7 +211,9 @@ internal sealed class ContentsArchive(IArchiveVolume volume, ArchiveView store, 
                     return await FindFaultAsync(copy, written, cancellationToken);
                 string? fault = null;
                 var read = await evidence.AssessReadAsync(
-                    copy, async () => fault = await FindFaultAsync(copy, written, cancellationToken), cancellationToken);
+                    copy,
+                    async () => fault = await FindFaultAsync(copy, written, cancellationToken),
+                    cancellationToken);
                 if (fault is null)
                     await evidence.RecordAsync(copy.Key, read, [copy.Sha256], cancellationToken);
                 return fault;

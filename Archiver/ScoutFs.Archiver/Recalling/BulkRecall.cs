@@ -30,7 +30,8 @@ internal sealed class BulkRecall(ContentsRecall recall)
         Action<RecallOutcome> done,
         CancellationToken cancellationToken)
     {
-        var objects = files.GroupBy(file => OfflineCopy.Of(file)?.Key).OrderBy(same => same.Key, StringComparer.Ordinal);
+        var objects = files.GroupBy(file => OfflineCopy.Of(file)?.Key)
+            .OrderBy(same => same.Key, StringComparer.Ordinal);
         await Parallel.ForEachAsync(
             objects,
             Concurrency.Of(parallelCount, cancellationToken),

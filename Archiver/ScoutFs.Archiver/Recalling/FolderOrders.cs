@@ -60,7 +60,8 @@ internal sealed class FolderOrders(IArchiveVolume volume, TimeProvider time)
             if (at == InodeState.RootIno)
                 return new Place([.. folders], file.Inode.Ino, IsFolder: false);
             if (!_parents.ContainsKey(at))
-                _parents[at] = await volume.PeekAsync([at], cancellationToken) is [{ Links: [var up, ..] }] ? up.Directory : 0;
+                _parents[at] = await volume.PeekAsync([at], cancellationToken) is [{ Links: [var up, ..] }]
+                    ? up.Directory : 0;
             at = _parents[at];
         }
 
@@ -73,7 +74,8 @@ internal sealed class FolderOrders(IArchiveVolume volume, TimeProvider time)
 
     /// <summary>Lists what follows a file.</summary>
     /// <param name="start">The file.</param>
-    /// <param name="top">The index in its folders of the tree to stay in; null: only the files of its directory.</param>
+    /// <param name="top">The index in its folders of the tree to stay in; null: only the files of its directory.
+    /// </param>
     /// <param name="order">The order.</param>
     /// <param name="cancellationToken">Cancels the listing.</param>
     public async IAsyncEnumerable<Place> ListAfterAsync(

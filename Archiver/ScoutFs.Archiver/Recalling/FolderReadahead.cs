@@ -155,10 +155,12 @@ internal sealed class FolderReadahead(
         int steps = 0;
         var following = _orders.ListAfterAsync(frontier, reader.Top, reader.Order, cancellationToken)
             .TakeWhile(place => (steps += StepsOf(place)) <= MaxSteps)
-            .Where(place => !place.IsFolder && !_readers.Any(one => (one == reader || one.IsBusy) && one.Has(place.Ino)));
+            .Where(place => !place.IsFolder
+                && !_readers.Any(one => (one == reader || one.IsBusy) && one.Has(place.Ino)));
         await foreach (var places in following.Chunk(BatchFiles).WithCancellation(cancellationToken))
         {
-            var found = await volume.PeekEachAsync([.. places.Select(one => one.Ino).Distinct()], null, cancellationToken);
+            var found = await volume.PeekEachAsync(
+                [.. places.Select(one => one.Ino).Distinct()], null, cancellationToken);
             var offline = found.Where(IsOffline).ToDictionary(file => file.Inode.Ino);
             if (!places.All(place => TryAdd(place, offline.GetValueOrDefault(place.Ino))))
                 break;
@@ -171,7 +173,8 @@ internal sealed class FolderReadahead(
             if (file is not null)
             {
                 ulong size = Math.Min(file.Inode.Size, LimitOf(reader));
-                ulong length = (ulong)Math.Min(size, Math.Ceiling(bytes / ContentsPiece.MaxBytes) * ContentsPiece.MaxBytes);
+                ulong length = (ulong)Math.Min(
+                    size, Math.Ceiling(bytes / ContentsPiece.MaxBytes) * ContentsPiece.MaxBytes);
                 if (count-- <= 0 || bytes <= 0 || size > queue.MaxBytes * 4.0 || (room -= length + BlockBytes) < 0)
                     return false;
                 files.Add((file, reader.ReadsWholeFiles ? length : Math.Min(length, ContentsPiece.MaxBytes)));

@@ -48,7 +48,8 @@ internal sealed class ReadaheadQueue(
     public bool IsSequential => recall.Sources.Preferred.IsTape;
 
     /// <summary>The most that is read ahead of one reader.</summary>
-    public ulong MaxBytes => IsSequential ? Math.Min(64UL << 30, (ulong)recall.Sources.Preferred.CacheBytes / 4) : 4UL << 30;
+    public ulong MaxBytes =>
+        IsSequential ? Math.Min(64UL << 30, (ulong)recall.Sources.Preferred.CacheBytes / 4) : 4UL << 30;
 
     /// <summary>The bytes that are still to be staged.</summary>
     public ulong PendingBytes

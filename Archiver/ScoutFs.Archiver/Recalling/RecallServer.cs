@@ -96,7 +96,8 @@ internal sealed class RecallServer : IDisposable
         int half = Math.Max(1, settings.ParallelCount / 2);
         _longSteps = new SemaphoreSlim(half);
         _readahead = new RecallReadahead(_recall, half, OnReadAhead);
-        _ahead = new ReadaheadQueue(_recall.ForReadahead(), settings, OnReadAhead, time) { MustYield = HasOtherReaders };
+        _ahead =
+            new ReadaheadQueue(_recall.ForReadahead(), settings, OnReadAhead, time) { MustYield = HasOtherReaders };
         _folders = release is null ? null : new FolderReadahead(volume, _ahead, release, time);
 
         void OnReadAhead(ulong ino, ulong bytes)

@@ -439,7 +439,9 @@ internal sealed class SpaceReleaser(
 
     // The members of a container share its requests, so they are verified in turn.
     private async Task<Dictionary<ulong, FileRelease>> VerifyAsync(
-        List<(FileRelease Release, ReleaseSettings Policy)> plans, ReleaseGate gate, CancellationToken cancellationToken)
+        List<(FileRelease Release, ReleaseSettings Policy)> plans,
+        ReleaseGate gate,
+        CancellationToken cancellationToken)
     {
         var verified = new ConcurrentDictionary<ulong, bool>();
         gate.Expect(plans.Select(plan => plan.Release.Copy));
@@ -449,7 +451,8 @@ internal sealed class SpaceReleaser(
             plans.GroupBy(plan => plan.Release.Copy.Key), Concurrency.Of(count, cancellationToken), async (same, end) =>
         {
             foreach (var (release, policy) in same)
-                verified[release.Inode.Ino] = await TryAsync(release.Inode.Ino, () => HasCopiesAsync(release, policy, gate, end));
+                verified[release.Inode.Ino] =
+                    await TryAsync(release.Inode.Ino, () => HasCopiesAsync(release, policy, gate, end));
         });
         _ = Interlocked.Or(ref _obstacles, (int)gate.Obstacles);
         return plans.Select(plan => plan.Release).Where(release => verified[release.Inode.Ino])

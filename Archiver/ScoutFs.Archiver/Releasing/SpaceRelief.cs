@@ -49,7 +49,8 @@ internal sealed class SpaceRelief(IArchiveVolume volume, SpaceRequests recalls, 
         {
             var (outlook, lastId) = Judge();
             return _demands.Any(demand => demand.Ino != 0
-                && (outlook == SpaceOutlook.Releasing || (outlook == SpaceOutlook.NothingReleasable && demand.Id > lastId)));
+                && (outlook == SpaceOutlook.Releasing
+                    || (outlook == SpaceOutlook.NothingReleasable && demand.Id > lastId)));
         }
     }
 

@@ -29,7 +29,12 @@ internal sealed class ObjectCheck
     private readonly ConcurrentDictionary<CopyRecord, bool> _readAhead = new();
 
     private ObjectCheck(
-        ArchiveStore store, ContentsArchive contents, string key, Assessment? found, EvidenceNote? note, RareObjects notes)
+        ArchiveStore store,
+        ContentsArchive contents,
+        string key,
+        Assessment? found,
+        EvidenceNote? note,
+        RareObjects notes)
     {
         (_store, _contents, Key, Found, _note) = (store, contents.ForOneRound(), key, found, note);
         _index = new(async end => await ContainerTransfer.FindIndexAsync(store, key, end) is { } members

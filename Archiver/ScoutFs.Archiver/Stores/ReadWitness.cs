@@ -47,5 +47,6 @@ internal sealed class ReadWitness
     }
 
     /// <summary>Called by a medium before it assesses an object; null: it must ask the service.</summary>
-    public static Assessment? Find(string key) => Current.Value is { } witness && witness._key == key ? witness._seen : null;
+    public static Assessment? Find(string key) =>
+        Current.Value is { } witness && witness._key == key ? witness._seen : null;
 }

@@ -419,7 +419,10 @@ internal sealed class S3Store : IObjectStore
                 try
                 {
                     return await store.TryCreateAsync(
-                        key, _uploadId is null, condition => PublishAsync(condition, cancellationToken), cancellationToken);
+                        key,
+                        _uploadId is null,
+                        condition => PublishAsync(condition, cancellationToken),
+                        cancellationToken);
                 }
                 catch (StoreException exception) when (StatusOf(exception) == HttpStatusCode.Conflict)
                 {

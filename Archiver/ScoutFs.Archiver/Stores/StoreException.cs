@@ -44,6 +44,6 @@ internal sealed class StoreException(string message, bool isMissing = false, Exc
 
     /// <summary>The pause before the next attempt, up to <see cref="RetryAfter"/>: an eighth of the wait so far.
     /// </summary>
-    public TimeSpan PauseAfter(TimeSpan waited) =>
-        TimeSpan.FromMilliseconds(Math.Min(Math.Max(waited.TotalMilliseconds / 8, 50), RetryAfter!.Value.TotalMilliseconds));
+    public TimeSpan PauseAfter(TimeSpan waited) => TimeSpan.FromMilliseconds(
+        Math.Min(Math.Max(waited.TotalMilliseconds / 8, 50), RetryAfter!.Value.TotalMilliseconds));
 }

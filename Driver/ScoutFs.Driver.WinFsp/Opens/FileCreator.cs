@@ -152,7 +152,8 @@ internal sealed class FileCreator(
             var claimNew = _sharing.ClaimOnCreation(bits, isDirectory);
             var space = allocatedBytes == 0
                 ? FsError.None
-                : await _allocations.CheckNewAsync(found.Directory, allocatedBytes, creation.ProcessId, cancellationToken);
+                : await _allocations.CheckNewAsync(
+                    found.Directory, allocatedBytes, creation.ProcessId, cancellationToken);
             if (space != FsError.None)
                 return StatusMap.Of(space);
             var now = _fs.Now;

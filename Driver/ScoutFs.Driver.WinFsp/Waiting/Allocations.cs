@@ -21,7 +21,8 @@ internal sealed class Allocations(FileSystem fs, WinFspOptions options, RecallWa
     public ValueTask<FsError> CheckAsync(ulong ino, ulong offset, ulong length, int processId, CancellationToken end) =>
         RunAsync(ino, offset, length, processId, () => fs.CheckAllocationAsync(ino, offset, length, end), end);
 
-    /// <summary>Checks that a file could be allocated which does not exist yet. The inode only names the wait.</summary>
+    /// <summary>Checks that a file could be allocated which does not exist yet. The inode only names the wait.
+    /// </summary>
     public ValueTask<FsError> CheckNewAsync(ulong ino, ulong length, int processId, CancellationToken end) =>
         RunAsync(ino, null, length, processId, () => fs.CheckFreeSpaceAsync(FileIoContext.BlocksOf(length), end), end);
 

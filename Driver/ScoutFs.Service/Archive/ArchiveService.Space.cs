@@ -27,7 +27,8 @@ internal sealed partial class ArchiveService
             var timeout = waits.Demands.List(out var next).Exists(static demand => demand.Ino != 0)
                 ? MaxBusyPoll
                 : MaxIdlePoll;
-            await next.WaitAsync(timeout, time, volume.Cancelled).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await next.WaitAsync(timeout, time, volume.Cancelled)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (volume.Cancelled.IsCancellationRequested)
                 waits.Demands.Answer(EngineOutlook.None, 0);
             volume.Cancelled.ThrowIfCancellationRequested();

@@ -53,7 +53,8 @@ internal sealed partial class ReferencePageTests
             + "`quietSeconds` but at least 30 seconds for the first copy, then one copy a day.", null),
         ("archive.exclude", "Names (`*.tmp`) and paths (`/scratch/*`) of files whose data is neither copied nor "
             + "released.", null),
-        ("archive.parallel", "Number of files that are uploaded concurrently. As many more are read back.", null),
+        ("archive.parallel", "Number of files that are uploaded concurrently. As many more are read back. Unless it "
+            + "is set, it [grows with the latency](archiver-behavior.md#concurrency-and-memory).", null),
         ("archive.smallFileSize", "Files up to this size, at most `4M`, are packed into containers. 0: none.", null),
         ("archive.containerSize", "Greatest size of a [container](archive-layout.md#containers), `16M` to `4G`. It "
             + "takes effect from archive format 4.", null),
@@ -77,7 +78,7 @@ internal sealed partial class ReferencePageTests
         ("policies[].minAgeHours", "Overrides `release.minAgeHours`.", "inherited"),
         ("policies[].minSize", "Overrides `release.minSize`.", "inherited"),
         ("policies[].keepFirst", "Overrides `release.keepFirst`.", "inherited"),
-        ("recall.parallel", "Number of concurrent recalls.", null),
+        ("recall.parallel", "Number of concurrent recalls. Unless it is set, it grows with the latency.", null),
         ("recall.perProgram", "Number of concurrent recalls for one application.", null),
         ("recall.first", "Names of applications that are served before all others.", null),
         ("recall.last", "Names of applications that are served after all others.", null),

@@ -31,7 +31,7 @@ public sealed record SpaceNeed(ulong Ino, ulong Bytes, int CallerId)
 public sealed record SpaceWait(SpaceNeed Need, DateTimeOffset Since, SpaceOutlook Outlook);
 
 /// <summary>Ensures that no application gets ENOSPC while an archive agent on any node can make room
-/// (docs/internals/storage.md).</summary>
+/// (docs/internals/space-waits.md).</summary>
 /// <remarks>Thread-safe.</remarks>
 public sealed class SpaceWaits
 {

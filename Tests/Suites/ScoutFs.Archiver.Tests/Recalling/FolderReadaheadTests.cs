@@ -35,7 +35,8 @@ internal sealed class FolderReadaheadTests
     }
 
     [Test]
-    public async Task Folder_ReadInAnyUsualOrder_CostsFewWaitsAndNoOtherFile([Values] bool isByName, [Values] bool isPacked)
+    public async Task Folder_ReadInAnyUsualOrder_CostsFewWaitsAndNoOtherFile(
+        [Values] bool isByName, [Values] bool isPacked)
     {
         _archive.Archive = _archive.Archive with { SmallFileSize = isPacked ? 4096UL : 0 };
         await _archive.Store.EnsureMarkAsync();
@@ -51,7 +52,8 @@ internal sealed class FolderReadaheadTests
     public async Task Tree_ReadDepthFirst_IsReadAheadAcrossItsFolders([Values(1, 7)] int filesInEach)
     {
         ulong top = AddFolder(Root, "a");
-        var files = Enumerable.Range(0, 140 / filesInEach).SelectMany(i => AddFiles(AddFolder(top, $"{i}"), filesInEach))
+        var files = Enumerable.Range(0, 140 / filesInEach)
+            .SelectMany(i => AddFiles(AddFolder(top, $"{i}"), filesInEach))
             .ToList();
         _ = AddFiles(AddFolder(Root, "b"), 10);
         Assert.That(await ReadAsync(files), Is.AtMost(7));

@@ -42,7 +42,8 @@ internal sealed class SpaceReliefTests
     {
         await RunUntilAsync(() => _archive.Volume.Read(Closed) is null, end);
         Assert.That(_archive.KeysIn("contents"), Has.Length.EqualTo(1));
-        Assert.That((_archive.Volume.Read(Written)?.Length, Demands.Outlook), Is.EqualTo((50 * 4096, SpaceOutlook.Releasing)));
+        Assert.That(
+            (_archive.Volume.Read(Written)?.Length, Demands.Outlook), Is.EqualTo((50 * 4096, SpaceOutlook.Releasing)));
     }
 
     [Test]

@@ -49,7 +49,7 @@ internal sealed class SpaceWaitTests
     [TestCase(SpaceOutlook.NothingReleasable, 0, 2)]
     [TestCase(SpaceOutlook.StoreUnavailable, 0, 2)]
     [TestCase(SpaceOutlook.Releasing, 300, 303)]
-    public void Write_ThatNoAgentServes_FailsWithTheReason(SpaceOutlook outlook, int least, int most) => Run(async site =>
+    public void Write_ThatGetsNoRoom_FailsWithTheReason(SpaceOutlook outlook, int least, int most) => Run(async site =>
     {
         site.Outlooks[2] = outlook;
         var (error, seconds) = await site.WriteAsync(None);

@@ -21,12 +21,12 @@ internal sealed class DriveMigrationTests
         foreach (int number in numbers)
         {
             // As CopyFile does, with a preallocation, with large writes, and with small ones.
-            string text = TextOf(number);
-            Assert.That(drive.Files.Write($"/{number:d3}", number % 3 == 0 ? text : ""), Is.Zero, drive.Messages);
+            var (path, text) = ($"/{number:d3}", TextOf(number));
+            Assert.That(drive.Files.Write(path, number % 3 == 0 ? text : ""), Is.Zero, drive.Messages);
             if (number % 3 == 1)
-                Assert.That(drive.Files.Resize($"/{number:d3}", FileBytes), Is.Zero, drive.Messages);
+                Assert.That(drive.Files.Resize(path, FileBytes), Is.Zero, drive.Messages);
             for (int at = 0; number % 3 != 0 && at < FileBytes; at += 1 << 20)
-                Assert.That(drive.Files.WriteAt($"/{number:d3}", at, text.Substring(at, 1 << 20)), Is.Zero, drive.Messages);
+                Assert.That(drive.Files.WriteAt(path, at, text.Substring(at, 1 << 20)), Is.Zero, drive.Messages);
             end.ThrowIfCancellationRequested();
         }
 

@@ -37,8 +37,8 @@ internal sealed class ServedDrive(TestService service, DriveFiles files) : IAsyn
     {
         var (meta, data) = (new MemoryBlockDevice("meta", DeviceBytes), new MemoryBlockDevice("data", dataBytes));
         var request = new FormatRequest { Slots = [new QuorumSlot(0, 0x7f000001, 4000)], AllowSmall = true };
-        var plan = FormatPlan.Create(
-            DataVolumeAcl.ApplyTo(request, null), DeviceBytes, (ulong)dataBytes, new Prng(seed), DateTimeOffset.UnixEpoch);
+        request = DataVolumeAcl.ApplyTo(request, null);
+        var plan = FormatPlan.Create(request, DeviceBytes, (ulong)dataBytes, new Prng(seed), DateTimeOffset.UnixEpoch);
         await Formatter.FormatAsync(meta, data, plan, default);
         await (prepare?.Invoke(meta, data) ?? Task.CompletedTask);
         var service = await TestService.ListenAsync(volume: (meta, data), mountPoint: mountPoint);

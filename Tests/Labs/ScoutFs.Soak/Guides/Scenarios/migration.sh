@@ -13,7 +13,8 @@ for name in node1 node2; do
   await $name "grep -q Archiving /var/log/scoutfs/archiver.log"
 done
 
-on node2 "rsync -a --mkpath /srv/old/b/ /mnt/archive/migrated/other/" &
+on node2 "mkdir /mnt/archive/migrated"
+on node2 "rsync -a /srv/old/b/ /mnt/archive/migrated/other/" &
 other=$!
 mkdir "$LAB/srv/first"
 on node1 "mount --bind /srv/first /srv/old/b"
