@@ -104,9 +104,10 @@ internal sealed class ReadaheadQueue(
             await Task.WhenAll(tasks).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             lock (_mutex)
             {
-                foreach (var job in _ready.Concat(_restoring))
+                foreach (var job in _ready.Concat(_running).Concat(_restoring))
                     End(job);
                 _ready.Clear();
+                _running.Clear();
                 _restoring.Clear();
             }
         }

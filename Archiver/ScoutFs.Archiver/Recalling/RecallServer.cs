@@ -420,10 +420,20 @@ internal sealed class RecallServer : IDisposable
 
     private async Task WaitForSpaceAsync(ulong ino, Exception cause, CancellationToken cancellationToken)
     {
+        await ExplainAsync(ino, "The volume is full. Waiting for free space.", cancellationToken);
+        ulong free = (await _volume.GetSpaceAsync(cancellationToken)).FreeBlocks;
+        var own = Space.RequestAsync(Pause, _time, cancellationToken);
+
+        // The movers of other nodes release files too, and tell nobody.
+        do
+        {
+            await Signal.WaitAsync(own, Pause / 10, _time, cancellationToken);
+            if ((await _volume.GetSpaceAsync(cancellationToken)).FreeBlocks > free)
+                return;
+        }
+        while (!own.IsCompleted);
         string name = await _volume.NameAsync(ino, cancellationToken);
         _report.Warn($"{name} waits for free space to be recalled: {cause.Message}");
-        await ExplainAsync(ino, "The volume is full. Waiting for free space.", cancellationToken);
-        await Space.RequestAsync(Pause, _time, cancellationToken);
     }
 
     private async Task RefuseAsync(ulong ino, CancellationToken cancellationToken)

@@ -22,6 +22,7 @@ internal sealed class ObjectCheck
     private readonly ArchiveStore _store;
     private readonly ContentsArchive _contents;
     private readonly EvidenceNote? _note;
+    private readonly RareObjects _notes;
     private readonly SharedLoad<(long Bytes, HashSet<ulong> Ids)?> _index;
     private readonly SharedLoad<bool> _isDistrusted;
 
@@ -36,7 +37,7 @@ internal sealed class ObjectCheck
         EvidenceNote? note,
         RareObjects notes)
     {
-        (_store, _contents, Key, Found, _note) = (store, contents.ForOneRound(), key, found, note);
+        (_store, _contents, Key, Found, _note, _notes) = (store, contents.ForOneRound(), key, found, note, notes);
         _index = new(async end => await ContainerTransfer.FindIndexAsync(store, key, end) is { } members
             ? (ContainerImage.LengthOf(members), [.. members.Select(member => EvidenceNote.IdOf(member.Sha256))])
             : null);
@@ -194,6 +195,7 @@ internal sealed class ObjectCheck
         {
             string key = (await _contents.FindKeysAsync(copy, cancellationToken))[0];
             await UnverifiedCopies.AddBadAsync(_store, key, cancellationToken);
+            _notes.Clear();
         }
     }
 

@@ -338,8 +338,7 @@ internal sealed class S3Store : IObjectStore
         {
             return false;
         }
-        catch (StoreException exception) when (condition is not null && _place.Endpoint is not null
-            && !exception.IsTooLarge
+        catch (StoreException exception) when (condition is not null && !isTrusted && !exception.IsTooLarge
             && StatusOf(exception) is HttpStatusCode.NotImplemented or HttpStatusCode.BadRequest)
         {
             // If the header was not the cause, this fails too.

@@ -26,12 +26,17 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor)
     private static readonly TimeSpan MinPoll = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromMinutes(5);
 
+    // The requests for a folder arrive one by one. A sweep that began with the first would pass over the others.
+    private static readonly TimeSpan BatchGap = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan MaxBatchTime = TimeSpan.FromSeconds(3);
+
     // Requests that cannot be served are deleted after this time. Readers that still wait repeat theirs.
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(10);
 
     private readonly ConcurrentDictionary<string, Sweep> _sweeps = new();
     private readonly ConcurrentDictionary<string, bool> _known = new();
     private readonly Signal _served = new();
+    private readonly List<(TapePlace Place, long At)> _batch = [];
     private long? _servedAt;
 
     /// <summary>The number of requests that wait.</summary>
@@ -51,6 +56,7 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor)
                 _ = pool.Problems.TryRemove(SubjectOf(barcode), out _);
         }
 
+        int batchCount = _batch.Count;
         await foreach (var marker in pool.Cache.ListAsync(TapeKeys.Requests, end).TakeWhile(_ => Count < MaxRequests))
         {
             if (_known.ContainsKey(marker.Version))
@@ -64,7 +70,14 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor)
             if (!_sweeps.ContainsKey(place.Barcode) && !pool.Library.Has(place.Barcode))
                 await pool.Library.RefreshAsync(expectsChange: true, end);
             _known[marker.Version] = true;
-            _sweeps.GetOrAdd(place.Barcode, _ => new Sweep()).Add(place.Member);
+            _batch.Add((place, pool.Time.GetTimestamp()));
+        }
+
+        if (_batch.Count > 0 && IsBatchComplete(hasGrown: _batch.Count > batchCount))
+        {
+            foreach (var (place, _) in _batch)
+                _sweeps.GetOrAdd(place.Barcode, _ => new Sweep()).Add(place.Member);
+            _batch.Clear();
         }
 
         var idle = _sweeps.Where(one => one.Value.Serving.IsCompleted);
@@ -77,7 +90,9 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor)
     {
         var served = _served.Next;
         var first = shortest > MinPoll ? shortest : MinPoll;
-        var quiet = _servedAt is { } at ? pool.Time.GetElapsedTime(at) / 4 : longest;
+        var quiet = _batch.Count > 0 ? TimeSpan.Zero
+            : _servedAt is { } at ? pool.Time.GetElapsedTime(at) / 4
+            : longest;
         await Task.Delay(first, pool.Time, end);
         await Signal.WaitAsync(served, quiet < longest - first ? quiet : longest - first, pool.Time, end);
         _servedAt = served.IsCompleted ? pool.Time.GetTimestamp() : _servedAt;
@@ -88,6 +103,9 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor)
         .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     private static string SubjectOf(string barcode) => $"{barcode} cannot be read";
+
+    private bool IsBatchComplete(bool hasGrown) => pool.Time.GetElapsedTime(_batch[0].At) >= MaxBatchTime
+        || (!hasGrown && (_batch.Count == 1 || pool.Time.GetElapsedTime(_batch[^1].At) >= BatchGap));
 
     // Null: there is nothing to read.
     private async Task<TapePlace?> FindAsync(BundleEntry entry, CancellationToken end) =>

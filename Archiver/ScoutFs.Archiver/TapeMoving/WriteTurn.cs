@@ -52,9 +52,10 @@ internal sealed class WriteTurn(TapePool pool, StoreSnapshot snapshot, string? d
                 BundleHeader.CurrentFormat,
                 cartridge.Label, tape.EndFile, sequence, digest is not null, cartridge.Verified);
 
-            // A scan reads only the objects that stay in the cache, so they come first.
-            bundles.Add(
-                Bundle.Of(header, [.. snapshot.Root, .. members.OrderBy(one => TapeKeys.IsEvictable(one.Key))]));
+            // A scan reads only the objects that stay in the cache, so they come first. The order of the other keys is
+            // that in which a folder was written, and is likely to be read.
+            var sorted = members.OrderBy(one => TapeKeys.IsEvictable(one.Key) ? one.Key : "", StringComparer.Ordinal);
+            bundles.Add(Bundle.Of(header, [.. snapshot.Root, .. sorted]));
             await BundleWriter.WriteAsync(
                 tape, bundles[^1], entry => snapshot.OpenAsync(entry, end), bytes => pool.Written.Add(bytes), end);
         }

@@ -31,6 +31,12 @@ internal sealed class RequestCountTests
         for (int i = 0; i < 20; i++)
             Assert.That(await store.TryWriteNewTextAsync($"key{i}", "text", None));
         Assert.That(server.Requests.Count(request => request[0] == 'H'), Is.EqualTo(honors ? 8 : 20));
+
+        // Without the lookup, only the condition protects an existing object.
+        server.Respond = request => ScriptedS3.Response(
+            request[0] == 'H' ? 404 : request.Contains("If-None-Match", StringComparison.Ordinal) ? 400 : 200, "");
+        var failure = await Attempt.OnStoreAsync(() => store.TryWriteNewTextAsync("key0", "other", None));
+        Assert.That(failure, honors ? Is.Not.Null : Is.Null);
     }
 
     [Test]
