@@ -63,6 +63,16 @@ public static class MountPointPath
         return isBelow ? rest.Replace(Path.DirectorySeparatorChar, '/').Trim('/') : null;
     }
 
+    /// <summary>The mount point of the volume that holds a path on Linux; null if there is none.</summary>
+    public static string? FindVolume(string path) => FindMount(path)?.Path;
+
+    /// <summary>The same, but null if this user is root or has mounted it.</summary>
+    public static string? FindOfOtherUser(string path) =>
+        !Environment.IsPrivilegedProcess && FindMount(path) is { } mount
+        && !mount.Options.Split(',').Contains(FormattableString.Invariant($"user_id={Libc.EffectiveUser()}"))
+            ? mount.Path
+            : null;
+
     /// <summary>The target of a symbolic link or junction; null for anything else.</summary>
     internal static string? LinkTarget(string path)
     {
@@ -80,6 +90,20 @@ public static class MountPointPath
     internal static IEnumerable<MountLine> ListMounts() => OperatingSystem.IsLinux()
         ? NodeSockets.ReadLines("/proc/self/mountinfo").Select(MountLine.TryParse).OfType<MountLine>()
         : [];
+
+    private static MountLine? FindMount(string path)
+    {
+        try
+        {
+            string resolved = ResolveOutsideVolumes(path);
+            var above = ListMounts().Where(line => Below(line.Path, resolved) is not null);
+            return above.OrderBy(line => line.Path.Length).LastOrDefault() is { FsType: FsType } mount ? mount : null;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
 
     private static string Walk(string path, HashSet<string> opaque)
     {

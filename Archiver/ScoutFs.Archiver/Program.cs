@@ -28,7 +28,7 @@ internal static class Program
         using var encoding = Utf8Console.Enter();
         int exitCode;
         using (var signals = new StopSignals())
-            exitCode = await RunAsync(args, new ArchiverHost(), signals.Token);
+            exitCode = await RunAsync(args, new ArchiverHost { ServesUsers = true }, signals.Token);
         if (exitCode != ExitInterrupted)
             ExplorerCommand.HoldWindow(args, exitCode);
         return exitCode;
@@ -96,6 +96,7 @@ internal static class Program
         InitCommand.Create(host),
         RunCommand.Create(host),
         StatusCommand.Create(host),
+        StateCommand.Create(host),
         ExplainCommand.Create(host),
         FileCommands.CreateArchive(host),
         FileCommands.CreateRelease(host),

@@ -22,8 +22,6 @@ internal static class ReadingRecall
     /// <exception cref="VolumeException">It cannot be read.</exception>
     public static async Task RunAsync(string path, CliConsole console, CancellationToken cancellationToken)
     {
-        if (Directory.Exists(path))
-            throw new VolumeException(FsError.Invalid, $"{NameText.Escape(path)} is a directory. Name a file.");
         try
         {
             // A blocked read cannot be cancelled; it ends with the process.

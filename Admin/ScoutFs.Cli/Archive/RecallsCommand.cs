@@ -30,16 +30,18 @@ internal static class RecallsCommand
     /// <summary>The command.</summary>
     public static Command Create()
     {
-        var path = new Argument<string>("PATH")
+        var path = new Argument<string[]>("PATH")
         {
-            Description = "A mount point or any path under it. With --ask and --fail, the file.",
+            Description = "A mount point or any path under it. With --fail, the file. With --ask, any number of files "
+                + "and directories.",
+            Arity = ArgumentArity.OneOrMore,
         };
         var ask = new Option<bool>("--ask")
         {
-            Description = "Request a recall of the whole file. The request remains until the file is online or the "
-                + "volume is unmounted.",
+            Description = "Request a recall of whole files. The request remains until they are online or the volume "
+                + "is unmounted.",
         };
-        var wait = new Option<bool>("--wait") { Description = "With --ask: wait until the file is online." };
+        var wait = new Option<bool>("--wait") { Description = "With --ask: wait until the files are online." };
         var fail = new Option<string?>("--fail")
         {
             HelpName = "ERROR",
@@ -63,14 +65,15 @@ internal static class RecallsCommand
             Examples =
             {
                 new("recalls /mnt/archive", "Show each waiting process, its file, offset and wait time"),
-                new("recalls --ask --wait /mnt/archive/film", "Recall a file and wait until it is online"),
+                new("recalls --ask --wait /mnt/archive/film", "Recall a file or tree and wait until it is online"),
                 new("recalls --fail EIO /mnt/archive/film", "Fail the blocked reads, for example if the tape is lost"),
                 new("recalls --never clamd:updatedb /mnt/archive", "Prevent scanners from recalling files"),
             },
             Notes =
             {
                 "Root sees all volumes; other users see their own. Each node lists only its local processes.",
-                "Any user can --ask for a file that they may read. Without access to the node it always waits.",
+                "Any user can --ask for the files that they may read. Their requests last while scoutfs-archiver "
+                + "runs. On Windows, and without that archiver, they always wait.",
                 "--never, --off and --on apply to this mount until it is unmounted; the mount options recall and "
                 + "never_recall set the same at mount time. Processes that are already blocked keep waiting.",
             },
@@ -89,24 +92,21 @@ internal static class RecallsCommand
                 result.AddError("only one of --ask, --fail, --never, --off and --on can be given");
             if (result.GetValue(wait) && !result.GetValue(ask))
                 result.AddError("--wait requires --ask");
+            if (result.GetResult(path)?.Tokens.Count > 1 && !result.GetValue(ask))
+                result.AddError("only --ask takes more than one PATH");
         });
         command.Add(json);
         command.OnRun(async (parse, console, cancellationToken) =>
         {
-            string typed = parse.GetValue(path)!;
+            string[] paths = parse.GetValue(path)!;
+            if (parse.GetValue(ask))
+                return await new TreeRecall(console, parse.GetValue(wait)).RunAsync(paths, cancellationToken);
+            string typed = paths[0];
             await StatusCommand.RequireNotStoppedAsync(typed, cancellationToken);
             if (await NodeAdminClient.FindOfFileAsync(typed, cancellationToken) is not var (node, inside))
-            {
-                if (!parse.GetValue(ask) || !MayBeOfOtherUser(typed))
-                    throw StatusCommand.NotMounted(typed);
-                await ReadingRecall.RunAsync(typed, console, cancellationToken);
-                return 0;
-            }
-
+                throw StatusCommand.NotMounted(typed);
             using (node)
             {
-                if (parse.GetValue(ask))
-                    return await AskAsync(node.Archive, inside, parse.GetValue(wait), cancellationToken);
                 if (parse.GetValue(never) is { } programs)
                     return await SetAsync(node, "never_recall", programs);
                 if (parse.GetValue(on))
@@ -127,10 +127,6 @@ internal static class RecallsCommand
         }
     }
 
-    private static bool MayBeOfOtherUser(string path) => OperatingSystem.IsLinux()
-        ? MountTable.FindOfOtherUser(path) is not null
-        : NodeSockets.FindPrivilegeHint() is not null;
-
     private static uint NumberOf(string error)
     {
         const ulong greatest = 4095;
@@ -141,14 +137,6 @@ internal static class RecallsCommand
             : throw new VolumeException(
                 FsError.Invalid,
                 $"'{error}' is not a valid error. Use {string.Join(", ", Errors.Keys.Order())}, or 1 to 4095.");
-    }
-
-    private static async Task<int> AskAsync(
-        ArchiveStub archive, string path, bool waits, CancellationToken cancellationToken)
-    {
-        ulong ino = await archive.FindFileAsync(path, cancellationToken);
-        await archive.CallAsync(archive.RecallAsync, new RecallRequest { Ino = ino, Waits = waits }, cancellationToken);
-        return 0;
     }
 
     private static async Task<int> FailAsync(

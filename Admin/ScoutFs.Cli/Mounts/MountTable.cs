@@ -5,7 +5,6 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.AdminApi;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Platform.Linux;
 
@@ -37,30 +36,6 @@ internal static class MountTable
                 .Where(mounted => mounted.Path == mountPoint)
                 .Select(mounted => (MountedFs?)mounted)
                 .LastOrDefault();
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
-
-    /// <summary>The mount point of the scoutfs volume that holds a path, if this user is not root and another user
-    /// has mounted it; else null.</summary>
-    public static string? FindOfOtherUser(string path)
-    {
-        if (!OperatingSystem.IsLinux() || Environment.IsPrivilegedProcess)
-            return null;
-        try
-        {
-            string resolved = MountPointPath.ResolveOutsideVolumes(path);
-            var nearest = File.ReadLines("/proc/self/mountinfo").Select(MountLine.TryParse).OfType<MountLine>()
-                .Where(line => MountPointPath.Below(line.Path, resolved) is not null)
-                .OrderBy(line => line.Path.Length)
-                .LastOrDefault();
-            string own = FormattableString.Invariant($"user_id={Libc.EffectiveUser()}");
-            return nearest is { FsType: MountPointPath.FsType } && !nearest.Options.Split(',').Contains(own)
-                ? nearest.Path
-                : null;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

@@ -230,7 +230,7 @@ internal static class StatusCommand
     /// <summary>The error for a directory with no mount that this user may administer.</summary>
     public static VolumeException NotMounted(string mountPoint)
     {
-        if (MountTable.FindOfOtherUser(mountPoint) is { } other)
+        if (MountPointPath.FindOfOtherUser(mountPoint) is { } other)
         {
             return new VolumeException(
                 FsError.AccessDenied,

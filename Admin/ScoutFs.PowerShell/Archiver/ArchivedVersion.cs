@@ -18,6 +18,7 @@ public sealed class ArchivedVersion
         ArchiveTime = TimeOf(version["archived"]);
         LastWriteTime = TimeOf(version["mtime"]);
         Sha256 = version["sha256"].Text;
+        DeletionTime = version["deleted"].IsThere ? TimeOf(version["deleted"]) : null;
     }
 
     /// <summary>The path that the file has or had.</summary>
@@ -46,6 +47,9 @@ public sealed class ArchivedVersion
 
     /// <summary>Checksum of its data without holes; empty if it has no copy.</summary>
     public string Sha256 { get; }
+
+    /// <summary>When a cleaning found the file deleted; null if none has.</summary>
+    public DateTime? DeletionTime { get; }
 
     private static DateTime TimeOf(Json time) =>
         DateTimeOffset.Parse(time.Text, CultureInfo.InvariantCulture).LocalDateTime;

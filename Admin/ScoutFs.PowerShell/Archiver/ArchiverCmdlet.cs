@@ -36,6 +36,9 @@ public abstract class ArchiverCmdlet : ScoutFsCmdlet
     /// <summary>An option with its value; nothing if it has none.</summary>
     internal static string[] Option(string name, string? value) => value is null ? [] : [name, value];
 
+    /// <summary>An option without a value; nothing if it is not set.</summary>
+    internal static string[] Flag(string name, bool isSet) => isSet ? [name] : [];
+
     /// <summary>A path as typed, for a process with another working directory.</summary>
     internal string? FullPathOf(string? path) => path is null ? null : Resolve(path);
 }

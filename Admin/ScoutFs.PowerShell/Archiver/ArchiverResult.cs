@@ -23,7 +23,8 @@ public sealed class ArchiverResult
     /// <summary>Its size in bytes.</summary>
     public ulong Length { get; }
 
-    /// <summary>archived, released, recalled, pinned, unpinned, restored, matched, unchanged or skipped.</summary>
+    /// <summary>archived, released, recalled, requested, pinned, unpinned, restored, restorable, matched, unchanged or
+    /// skipped.</summary>
     public string Result { get; }
 
     /// <summary>Why it was skipped, or what else was done.</summary>

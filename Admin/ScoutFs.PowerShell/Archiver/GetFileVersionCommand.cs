@@ -10,14 +10,18 @@ namespace ScoutFs.PowerShell.Archiver;
     "Lists the archived versions of a file, or of all files below a directory, including deleted ones. Each path "
     + "takes a search of the whole catalog.")]
 [Example(
-    @"Get-ScoutFsFileVersion S:\ -Configuration T:\archiver.json | Where-Object State -eq deleted",
+    @"Get-ScoutFsFileVersion S:\ -Configuration T:\archiver.json -Deleted",
     "Deleted files that can still be restored")]
 public sealed class GetFileVersionCommand : ArchiverHistoryCmdlet
 {
+    /// <summary>Selects deleted files.</summary>
+    [Parameter(HelpMessage = "List only the versions of deleted files.")]
+    public SwitchParameter Deleted { get; set; }
+
     /// <inheritdoc/>
     protected override void Run()
     {
-        foreach (var version in RunArchiver("versions", Arguments))
+        foreach (var version in RunArchiver("versions", [.. Flag("--deleted", Deleted), .. Arguments]))
             WriteObject(new ArchivedVersion(version));
     }
 }

@@ -11,4 +11,12 @@ namespace ScoutFs.PowerShell.Archiver;
     "Brings offline files back online. Unlike Request-ScoutFsRecall it reads the archive itself, and takes whole "
     + "trees.")]
 [Example(@"Invoke-ScoutFsArchiverRecall S:\", "Everything below a directory")]
-public sealed class InvokeArchiverRecallCommand() : ArchiverFileCmdlet("recall", "Recall from the archive");
+public sealed class InvokeArchiverRecallCommand() : ArchiverFileCmdlet("recall", "Recall from the archive")
+{
+    /// <summary>Only requests the recall.</summary>
+    [Parameter(HelpMessage = "Leave the work to the running archiver, and return immediately.")]
+    public SwitchParameter NoWait { get; set; }
+
+    /// <inheritdoc/>
+    internal override string[] Options => Flag("--no-wait", NoWait);
+}

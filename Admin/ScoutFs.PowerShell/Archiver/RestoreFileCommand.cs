@@ -17,7 +17,8 @@ namespace ScoutFs.PowerShell.Archiver;
 public sealed class RestoreFileCommand : ArchiverHistoryCmdlet
 {
     /// <summary>The new path.</summary>
-    [Parameter(Position = 1, HelpMessage = "The new path, on the volume. It must not exist. Default: the old path.")]
+    [Parameter(Position = 1, HelpMessage =
+        "The new path, on the volume. It must not exist, except with -Missing. Default: the old path.")]
     public string? Destination { get; set; }
 
     /// <summary>The version.</summary>
@@ -29,15 +30,36 @@ public sealed class RestoreFileCommand : ArchiverHistoryCmdlet
     [Parameter(HelpMessage = "The newest state that was archived up to this time.")]
     public DateTime? At { get; set; }
 
+    /// <summary>Includes earlier deletions.</summary>
+    [Parameter(HelpMessage = "Also restore what was deleted from a directory earlier.")]
+    public SwitchParameter All { get; set; }
+
+    /// <summary>Fills in a directory.</summary>
+    [Parameter(HelpMessage = "Restore only what an existing directory lacks.")]
+    public SwitchParameter Missing { get; set; }
+
+    /// <summary>Recalls nothing.</summary>
+    [Parameter(HelpMessage = "Leave the data offline until it is read.")]
+    public SwitchParameter Offline { get; set; }
+
+    /// <summary>Changes nothing.</summary>
+    [Parameter(HelpMessage = "Only list each file that would be restored.")]
+    public SwitchParameter DryRun { get; set; }
+
     /// <inheritdoc/>
     protected override void Run()
     {
         string? destination = FullPathOf(Destination);
-        if (!ShouldProcess(destination ?? FullPathOf(LiteralPath), $"Restore {LiteralPath} from the archive"))
+        string action = $"Restore {LiteralPath} from the archive";
+        if (!DryRun && !ShouldProcess(destination ?? FullPathOf(LiteralPath), action))
             return;
         string? time = At?.ToUniversalTime().ToString("o", CultureInfo.InvariantCulture);
         RunForFiles(
             "restore",
-            [.. Option("--to", destination), .. Option("--version", Version), .. Option("--at", time), .. Arguments]);
+            [
+                .. Option("--to", destination), .. Option("--version", Version), .. Option("--at", time),
+                .. Flag("--all", All), .. Flag("--missing", Missing), .. Flag("--offline", Offline),
+                .. Flag("--dry-run", DryRun), .. Arguments,
+            ]);
     }
 }

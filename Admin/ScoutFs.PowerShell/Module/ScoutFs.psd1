@@ -37,6 +37,7 @@
         'Get-ScoutFsAllocatedInode'
         'Get-ScoutFsArchiveKey'
         'Get-ScoutFsArchiverStatus'
+        'Get-ScoutFsArchiveState'
         'Get-ScoutFsDataWaiter'
         'Get-ScoutFsDisk'
         'Get-ScoutFsFence'

@@ -3,6 +3,7 @@ using System.CommandLine;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Explorer;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Settings;
 
@@ -12,6 +13,8 @@ namespace ScoutFs.Archiver.Commands;
 internal sealed class ArchiverCommand(ArchiverHost host, string name, string description) : Command(name, description)
 {
     private const string Config = "--config";
+
+    private (Func<ParseResult, bool> Applies, Func<ParseResult, CancellationToken, Task<int>> Run)? _request;
 
     /// <summary>Rejects empty paths and unknown options, which the parser would take for paths: a command must not
     /// change files although the user typed "--dry-run".</summary>
@@ -60,6 +63,15 @@ internal sealed class ArchiverCommand(ArchiverHost host, string name, string des
         return paths;
     }
 
+    /// <summary>Sets what <see cref="WithSession"/> does instead, without a configuration, for an ordinary user's
+    /// paths or if a flag is given.</summary>
+    public void ForUsers(
+        Argument<string[]> paths, Func<ParseResult, CancellationToken, Task<int>> run, Option<bool>? flag = null) =>
+        _request = (
+            parse => (flag is not null && parse.GetValue(flag))
+                || parse.GetRequiredValue(paths).Any(VerbAddress.IsOfOtherUser),
+            run);
+
     /// <summary>Reads the configuration that a command line names.</summary>
     public ArchiverSettings ReadSettings(ParseResult parse) => host.ReadSettings(parse.GetValue<string?>(Config));
 
@@ -85,10 +97,12 @@ internal sealed class ArchiverCommand(ArchiverHost host, string name, string des
         Func<ArchiverSession, ParseResult, CancellationToken, Task<int>> run, Argument<string>? volume = null) =>
         WithAction(async (parse, end) =>
         {
+            if (_request is var (applies, request) && applies(parse))
+                return await request(parse, end);
             await using var session = await ArchiverSession.OpenAsync(
                 host, parse.GetValue<string?>(Config), end, volume is null ? null : parse.GetRequiredValue(volume));
             bool isDry = Options.OfType<Option<bool>>().Any(flag => flag.Name == "--dry-run" && parse.GetValue(flag));
-            return await (isDry || Name == "status"
+            return await (isDry || Name is "status" or "state"
                 ? run(session, parse, end)
                 : session.Stores.Failures.TrackAsync(session.Volume, Name, () => run(session, parse, end)));
         });

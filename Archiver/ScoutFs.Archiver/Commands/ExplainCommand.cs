@@ -25,6 +25,8 @@ internal static class ExplainCommand
             "Shows for each file where its copies are, what the archiver will do with it next, and why.");
         var paths = command.AddOperand<string[]>("PATH", ArgumentArity.OneOrMore, "Files of the volume.");
         _ = command.AddConfig();
+        command.ForUsers(paths, (_, _) => throw new NodeException(
+            "Only an administrator can run \"explain\". \"scoutfs-archiver state\" shows the state of your files."));
         return command.WithSession((session, parse, cancellationToken) =>
             RunAsync(session, parse.GetRequiredValue(paths), cancellationToken));
     }

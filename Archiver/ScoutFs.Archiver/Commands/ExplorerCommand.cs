@@ -1,13 +1,10 @@
 using System;
 using System.CommandLine;
 using System.IO;
-using System.IO.Pipes;
 using System.Linq;
 using System.Runtime.Versioning;
-using System.Security.Principal;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.AdminApi;
 using ScoutFs.Archiver.Explorer;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Hosting;
@@ -21,12 +18,15 @@ internal static class ExplorerCommand
 {
     private const string Name = "explorer";
 
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
-
     /// <summary>The command, which help does not list.</summary>
     public static Command Create()
     {
         var verb = new Argument<Verb>("VERB") { Description = "The menu entry." };
+        verb.Validators.Add(result =>
+        {
+            if (Enum.TryParse(result.Tokens[0].Value, ignoreCase: true, out Verb value) && value > Verb.Status)
+                result.AddError("The menu entries are recall, release, pin and status.");
+        });
         var path = new Argument<string>("PATH") { Description = "A file or folder." };
         ArchiverCommand.ValidatePaths(path);
         var command = new Command(Name, "Runs an entry of Explorer's context menu.") { verb, path };
@@ -52,13 +52,14 @@ internal static class ExplorerCommand
         // Explorer passes a drive as "S:\", in which the backslash escapes the quote.
         string path = operand.EndsWith('"') ? operand[..^1] + '\\' : operand;
         path = Path.GetFullPath(path);
-        string pipe = ExplorerMenu.FindPipe(path) ?? throw new IOException(NoArchiver(path));
+        using var address =
+            new VerbAddress(VerbAddress.Find(path) ?? throw new IOException(VerbAddress.NoArchiver(path)), path);
         var output = new FileOutput(
             verb switch { Verb.Recall => "recalled", Verb.Release => "released", _ => "pinned" }, isJson: false);
         VerbClient MakeClient(Action<NamedFile, ulong, FileResult> report) => new(
             verb,
-            file => FileTicket.Issue(file, verb),
-            token => ConnectAsync(pipe, path, token),
+            file => address.Issue(file, verb),
+            address.ConnectAsync,
             report,
             phase => output.Phase = phase);
         if (verb != Verb.Status)
@@ -81,28 +82,4 @@ internal static class ExplorerCommand
             Console.WriteLine($"{NameText.Escape(path)} has no regular files.");
         return exitCode;
     }
-
-    [SupportedOSPlatform("windows")]
-    private static async Task<Stream> ConnectAsync(string name, string path, CancellationToken cancellationToken)
-    {
-        // Not GENERIC_WRITE, which includes the right to create instances.
-        var pipe = new NamedPipeClientStream(
-            ".",
-            NodePipes.NameOf(name),
-            PipeAccessRights.ReadWrite | PipeAccessRights.Synchronize,
-            PipeOptions.Asynchronous,
-            TokenImpersonationLevel.Identification,
-            HandleInheritability.None);
-        try
-        {
-            return await NodePipes.ConnectAsync(pipe, name, ConnectTimeout, cancellationToken);
-        }
-        catch (TimeoutException exception)
-        {
-            throw new IOException(NoArchiver(path), exception);
-        }
-    }
-
-    private static string NoArchiver(string path) =>
-        $"No archiver is running for {path} on this host. Try again later, or tell your administrator.";
 }

@@ -2,10 +2,10 @@ using System;
 using System.CommandLine;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Explorer;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Sessions;
-using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Commands;
 
@@ -19,8 +19,8 @@ internal static class FileCommands
             "archive",
             "archived",
             "Copies files to all stores now.",
-            FileOperations.MakeArchivingAsync,
-            isReplicated: true);
+            verb: null,
+            FileOperations.MakeArchivingAsync);
 
     /// <summary>The command <c>release</c>.</summary>
     public static Command CreateRelease(ArchiverHost host) => Create(
@@ -28,6 +28,7 @@ internal static class FileCommands
         "release",
         "released",
         "Frees the blocks of archived files after verifying their copies, whatever their age and size.",
+        Verb.ReleaseUnpinned,
         FileOperations.MakeReleasingAsync);
 
     /// <summary>The command <c>recall</c>.</summary>
@@ -35,7 +36,8 @@ internal static class FileCommands
         host,
         "recall",
         "recalled",
-        "Recalls offline files. Users without access to the archive run \"scoutfs recalls --ask\".",
+        "Recalls offline files, in the order of their copies.",
+        Verb.Recall,
         (session, report, _) => Task.FromResult<IFileOperation>(FileOperations.MakeRecall(session, report)));
 
     /// <summary>The command <c>pin</c>.</summary>
@@ -44,6 +46,7 @@ internal static class FileCommands
         "pin",
         "pinned",
         "Keeps files online: they are recalled if necessary, and never released.",
+        Verb.Pin,
         (session, report, _) =>
             Task.FromResult<IFileOperation>(
                 new FilePinning(session.Volume, FileOperations.MakeRecall(session, report))));
@@ -54,32 +57,27 @@ internal static class FileCommands
         "unpin",
         "unpinned",
         "Allows pinned files to be released again.",
+        Verb.Unpin,
         (session, _, _) => Task.FromResult<IFileOperation>(new FilePinning(session.Volume, recall: null)));
-
-    /// <summary>Passes new copies on from the first store to the others.</summary>
-    public static async Task ReplicateAsync(
-        ArchiverSession session, FileOutput output, CancellationToken cancellationToken)
-    {
-        if (session.Stores.All.Count == 1)
-            return;
-        output.Phase = "updating the other stores";
-        if (!await session.ReplicateAsync(await session.FindNumberAsync(cancellationToken), cancellationToken))
-            throw new StoreException("Not all stores have the new copies yet. A running archiver keeps trying.");
-    }
 
     private static Command Create(
         ArchiverHost host,
         string name,
         string done,
         string description,
-        Func<ArchiverSession, MoverReport, CancellationToken, Task<IFileOperation>> makeOperation,
-        bool isReplicated = false)
+        Verb? verb,
+        Func<ArchiverSession, MoverReport, CancellationToken, Task<IFileOperation>> makeOperation)
     {
         var command = new ArchiverCommand(host, name, description);
         var paths = command.AddPaths(
             ArgumentArity.OneOrMore, "Files of the volume. A directory stands for all files below it.");
+        var noWait = verb == Verb.Recall
+            ? command.AddFlag("--no-wait", "Leave the work to the running archiver, and return immediately.")
+            : null;
         _ = command.AddConfig();
         var json = command.AddFlag("--json", FileOutput.JsonHelp);
+        if (verb is not null)
+            command.ForUsers(paths, RequestAsync, noWait);
         return command.WithSession(async (session, parse, cancellationToken) =>
         {
             await session.WarnOfPathsAsync(cancellationToken);
@@ -93,9 +91,18 @@ internal static class FileCommands
             return await output.RunAsync(async () =>
             {
                 await walk.RunAsync(parse.GetRequiredValue(paths), cancellationToken);
-                if (isReplicated)
-                    await ReplicateAsync(session, output, cancellationToken);
+                if (name == "archive")
+                    await FileOperations.ReplicateAsync(session, output, cancellationToken);
             });
         });
+
+        Task<int> RequestAsync(ParseResult parse, CancellationToken cancellationToken)
+        {
+            bool isDetached = noWait is not null && parse.GetValue(noWait);
+            var output = new FileOutput(isDetached ? "requested" : done, parse.GetValue(json));
+            var requests = new UserRequests(output) { IsDetached = isDetached };
+            return output.RunAsync(() =>
+                requests.RunAsync(verb.Value, parse.GetRequiredValue(paths), cancellationToken));
+        }
     }
 }

@@ -10,7 +10,7 @@ using ScoutFs.Platform.Text;
 namespace ScoutFs.Archiver.Commands;
 
 /// <summary>Progress, results and exit code of a command for files. Thread-safe.</summary>
-internal sealed class FileOutput
+internal sealed class FileOutput : IFileOutput
 {
     /// <summary>The help of <c>--json</c>.</summary>
     public const string JsonHelp = "Print a JSON object for each file, one per line.";
@@ -34,13 +34,13 @@ internal sealed class FileOutput
         Report = new MoverReport(TimeProvider.System, message => _report(message));
     }
 
-    /// <summary>Receives transfers and warnings.</summary>
+    /// <inheritdoc/>
     public MoverReport Report { get; }
 
-    /// <summary>What the progress line shows during work that finishes no files; null: the bytes moved.</summary>
+    /// <inheritdoc/>
     public string? Phase { get; set; }
 
-    /// <summary>Files that have failed so far.</summary>
+    /// <inheritdoc/>
     public long FailedCount => CountOf(FileOutcome.Failed);
 
     /// <summary>Shows progress during the work, and a summary afterwards, also if it is interrupted.</summary>
@@ -69,15 +69,11 @@ internal sealed class FileOutput
         return FailedCount == 0 ? ExitCodes.Success : ExitCodes.Failed;
     }
 
-    /// <summary>Shows <see cref="TreeWalk.Listing"/>.</summary>
-    public void ShowListing(long? count) =>
-        Phase = count is null ? null : $"{count} offline files found";
+    /// <inheritdoc/>
+    public void Note(string message) => Report.Warn(message);
 
-    /// <summary>Records the result for a file.</summary>
-    public void Add(NamedFile file, ulong size, FileResult result) => Add(file, size, result, isShown: false);
-
-    /// <summary>The same. As text, a skipped one is printed only on request.</summary>
-    public void Add(NamedFile file, ulong size, FileResult result, bool isShown)
+    /// <inheritdoc/>
+    public void Add(NamedFile file, ulong size, FileResult result)
     {
         _ = Interlocked.Increment(ref _counts[(int)result.Outcome]);
         if (result.Outcome == FileOutcome.Done)
@@ -93,7 +89,7 @@ internal sealed class FileOutput
                 ["message"] = result.Message is null ? null : NameText.Readable(result.Message),
             }.ToJsonString());
         }
-        else if (isShown || result.Outcome is FileOutcome.Failed or FileOutcome.Restored)
+        else if (result.IsShown || result.Outcome is FileOutcome.Failed or FileOutcome.Restored)
         {
             _report(NameText.Escape($"{file.Path}: {result.Message}"));
         }

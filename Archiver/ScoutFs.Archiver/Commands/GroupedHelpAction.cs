@@ -13,8 +13,8 @@ internal sealed class GroupedHelpAction : SynchronousCommandLineAction
     /// <summary>The commands that are not advanced. The root command must have them first.</summary>
     public static string[] Everyday { get; } =
     [
-        "init", "run", "status", "explain", "archive", "release", "recall", "pin", "unpin", "versions", "restore",
-        "verify",
+        "init", "run", "status", "state", "explain", "archive", "release", "recall", "pin", "unpin", "versions",
+        "restore", "verify",
     ];
 
     /// <inheritdoc/>

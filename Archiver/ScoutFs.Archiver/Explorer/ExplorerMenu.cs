@@ -33,14 +33,16 @@ internal sealed class ExplorerMenu : IDisposable
         NodePipes.PathOf($".explorer-{IdOf(mountPoint)}", isPrivileged);
 
     /// <summary>The pipe for the nearest mount point above a full path; null if none has a menu.</summary>
-    public static string? FindPipe(string path)
+    /// <param name="path">The path.</param>
+    /// <param name="isPrivileged">Only that of a privileged archiver.</param>
+    public static string? FindPipe(string path, bool isPrivileged = false)
     {
         for (string? above = path; above is not null; above = Path.GetDirectoryName(above))
         {
             string key = $@"{ShellOf(ItemClasses[0])}\{NameOf(IdOf(above))}";
             if (Exists(Registry.LocalMachine, key))
                 return PipeOf(above, isPrivileged: true);
-            if (Exists(Registry.CurrentUser, key))
+            if (!isPrivileged && Exists(Registry.CurrentUser, key))
                 return PipeOf(above, isPrivileged: false);
         }
 

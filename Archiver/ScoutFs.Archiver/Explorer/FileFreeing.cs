@@ -20,7 +20,7 @@ internal sealed class FileFreeing(IArchiveVolume volume, IFileOperation releasin
         var files = await volume.DescribeAsync(unpinned, cancellationToken);
         foreach (ulong ino in unpinned.Except(files.Select(file => file.Inode.Ino)))
             finish(ino, FileResult.Deleted);
-        await releasing.RunAsync(files, (ino, result) => finish(ino, ForUsers(result)), cancellationToken);
+        await releasing.RunAsync(files, finish, cancellationToken);
 
         void Collect(ulong ino, FileResult result)
         {
@@ -30,11 +30,4 @@ internal sealed class FileFreeing(IArchiveVolume volume, IFileOperation releasin
                 finish(ino, result);
         }
     }
-
-    // Users cannot run the archiver's commands.
-    private static FileResult ForUsers(FileResult result) => result with
-    {
-        Message = result.Message?.Replace(
-            FileReleasing.ArchiveFirst, "Try again when the archiver has copied it.", StringComparison.Ordinal),
-    };
 }

@@ -11,7 +11,7 @@ using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Explorer;
 
-/// <summary>"Archive status and versions": describes each file in the message of its result.</summary>
+/// <summary><c>state</c>, and "Archive status and versions": describes each file in its result.</summary>
 /// <param name="volume">The volume.</param>
 /// <param name="excluded">What is not archived.</param>
 /// <param name="catalogue">Has the versions; null: they are not listed.</param>
@@ -35,7 +35,11 @@ internal sealed class FileStatus(IArchiveVolume volume, ExcludedPaths excluded, 
             string text = $"{place}{pin}, {ByteText.Of((long)inode.Size)}. {plan.Reason}";
             if (catalogue is not null)
                 text += await ListVersionsAsync(catalogue, inode.Ino, cancellationToken);
-            finish(inode.Ino, new FileResult(FileOutcome.Unchanged, text));
+            var state = new ArchiveState(
+                inode.OfflineBlocks == 0 ? "online" : inode.OnlineBlocks == 0 ? "offline" : "partial",
+                file.IsDamaged ? file.IsPinned : kept.ContainsKey(inode.Ino),
+                plan.Step == FileStep.Record);
+            finish(inode.Ino, new FileResult(FileOutcome.Unchanged, text) { State = state });
         }
     }
 

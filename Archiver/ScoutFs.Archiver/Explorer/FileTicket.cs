@@ -20,6 +20,12 @@ internal static class FileTicket
     /// <summary>FILE_WRITE_ATTRIBUTES, which "attrib +P" needs too. Read-only files can be opened with it.</summary>
     public const uint WriteAttributes = 0x100;
 
+    /// <summary>FILE_ADD_FILE: of a directory, the right to create entries.</summary>
+    public const uint AddFile = 0x2;
+
+    /// <summary>FILE_TRAVERSE: of a directory, the right to search it.</summary>
+    public const uint Traverse = 0x20;
+
     private const uint IssueCode = 0xa5c00000 + (4 * 0x80c);
     private const uint CheckCode = 0xa5c00000 + (4 * 0x80d);
     private const int CountBytes = sizeof(ulong);
@@ -31,14 +37,23 @@ internal static class FileTicket
     private const int ErrorFileOffline = 4350;
 
     /// <summary>The rights that a verb needs.</summary>
-    public static uint RightsFor(Verb verb) => verb is Verb.Release or Verb.Pin ? ReadData | WriteAttributes : ReadData;
+    public static uint RightsFor(Verb verb) =>
+        verb is Verb.Release or Verb.Pin or Verb.Unpin or Verb.ReleaseUnpinned ? ReadData | WriteAttributes : ReadData;
 
     /// <summary>The inode number in a ticket.</summary>
     public static ulong InoOf(byte[] ticket) => BinaryPrimitives.ReadUInt64LittleEndian(ticket);
 
-    /// <summary>Whether the rights in a ticket suffice for a verb.</summary>
-    public static bool Allows(byte[] ticket, Verb verb) =>
-        (BinaryPrimitives.ReadUInt64LittleEndian(ticket.AsSpan(sizeof(ulong))) & RightsFor(verb)) == RightsFor(verb);
+    /// <summary>The rights in a ticket.</summary>
+    public static uint RightsOf(byte[] ticket) => BinaryPrimitives.ReadUInt32LittleEndian(ticket.AsSpan(sizeof(ulong)));
+
+    /// <summary>The ticket of a file on Linux, which only its descriptor makes valid: see <see cref="PeerStream"/>.
+    /// </summary>
+    public static byte[] Unsigned(ulong ino)
+    {
+        byte[] ticket = new byte[Bytes];
+        BinaryPrimitives.WriteUInt64LittleEndian(ticket, ino);
+        return ticket;
+    }
 
     /// <summary>Opens a file or directory for a verb, and gets its ticket.</summary>
     /// <exception cref="IOException">It cannot be opened, or is not on a scoutfs volume.</exception>

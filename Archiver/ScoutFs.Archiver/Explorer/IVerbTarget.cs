@@ -23,4 +23,8 @@ internal interface IVerbTarget : IAsyncDisposable
     /// <summary>Creates the operation of a request.</summary>
     Task<IFileOperation> MakeOperationAsync(
         VerbRequest request, MoverReport report, CancellationToken cancellationToken);
+
+    /// <summary>Lists or restores a user's own files.</summary>
+    Task SearchAsync(
+        Verb verb, HistoryQuery query, UserScope user, IFileOutput output, CancellationToken cancellationToken);
 }

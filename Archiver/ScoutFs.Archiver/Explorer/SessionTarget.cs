@@ -31,6 +31,9 @@ internal sealed class SessionTarget(ArchiverSession session) : IVerbTarget
             Verb.Pin => new FilePinning(Volume, FileOperations.MakeRecall(session, report)),
             Verb.Release =>
                 new FileFreeing(Volume, await FileOperations.MakeReleasingAsync(session, report, cancellationToken)),
+            Verb.Unpin => new FilePinning(Volume, recall: null),
+            Verb.ReleaseUnpinned => await FileOperations.MakeReleasingAsync(session, report, cancellationToken),
+            Verb.Versions => await VersionListing.OpenAsync(session, from: null, user: null, cancellationToken),
             _ => new FileStatus(
                 Volume,
                 new ExcludedPaths(session.Settings.Archive.Exclude),
@@ -38,6 +41,22 @@ internal sealed class SessionTarget(ArchiverSession session) : IVerbTarget
                     ? (await HistorySearch.OpenAsync(session, from: null, cancellationToken)).Catalogue
                     : null),
         };
+
+    /// <inheritdoc/>
+    public async Task SearchAsync(
+        Verb verb, HistoryQuery query, UserScope user, IFileOutput output, CancellationToken cancellationToken)
+    {
+        if (verb == Verb.Restore)
+        {
+            var wanted = query.Restore! with { Paths = [query.Path] };
+            var restore = await PathRestore.OpenAsync(session, wanted, user, output, cancellationToken);
+            await restore.RunAsync(cancellationToken);
+            return;
+        }
+
+        var listing = await VersionListing.OpenAsync(session, from: null, user, cancellationToken);
+        await listing.ListAsync([query.Path], query.OnlyDeleted, query.IsQuiet, output, cancellationToken);
+    }
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => session.DisposeAsync();

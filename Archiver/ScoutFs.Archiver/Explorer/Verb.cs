@@ -1,6 +1,7 @@
 namespace ScoutFs.Archiver.Explorer;
 
-/// <summary>An entry of Explorer's context menu.</summary>
+/// <summary>What a user asks for. The first four are the entries of Explorer's context menu. The numbers are part of
+/// the protocol.</summary>
 internal enum Verb
 {
     /// <summary>Recall.</summary>
@@ -14,4 +15,19 @@ internal enum Verb
 
     /// <summary>Archive status and versions.</summary>
     Status,
+
+    /// <summary>The command <c>unpin</c>.</summary>
+    Unpin,
+
+    /// <summary>The command <c>release</c>, which skips pinned files.</summary>
+    ReleaseUnpinned,
+
+    /// <summary>The versions of existing files.</summary>
+    Versions,
+
+    /// <summary>The versions of the user's own files at a path, including deleted ones.</summary>
+    History,
+
+    /// <summary>The command <c>restore</c>, for the user's own files.</summary>
+    Restore,
 }

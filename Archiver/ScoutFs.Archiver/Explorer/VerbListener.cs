@@ -10,7 +10,6 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.AdminApi;
 using ScoutFs.Archiver.Primitives;
-using ScoutFs.Archiver.Sessions;
 
 namespace ScoutFs.Archiver.Explorer;
 
@@ -23,7 +22,7 @@ internal static class VerbListener
 
     /// <summary>Listens until stopped. A failure is only logged, because the mover must continue.</summary>
     public static async Task RunAsync(
-        ArchiverHost host, string? config, string mountPoint, MoverReport report, CancellationToken stop)
+        VerbService service, string mountPoint, MoverReport report, CancellationToken stop)
     {
         if (!ExplorerMenu.IsInstalled)
         {
@@ -31,10 +30,6 @@ internal static class VerbListener
             return;
         }
 
-        using var service = new VerbService(
-            async token => new SessionTarget(await ArchiverSession.OpenAsync(host, config, token, mountPoint)),
-            report.Warn,
-            host.Time);
         string path = ExplorerMenu.PipeOf(mountPoint, Environment.IsPrivilegedProcess);
         var answers = new List<Task>();
         NamedPipeServerStream? listening = null;

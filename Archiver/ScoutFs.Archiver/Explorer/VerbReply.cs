@@ -10,6 +10,17 @@ namespace ScoutFs.Archiver.Explorer;
 /// <param name="Error">Why the remaining files were not processed.</param>
 internal sealed record VerbReply(IReadOnlyList<VerbReply.Entry> Files, string? Phase, bool IsLast, string? Error)
 {
+    /// <summary>The archiver has checked the tickets, and waits for the next message.</summary>
+    public bool WantsMore { get; init; }
+
+    /// <summary>Messages that are no failures.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
+
     /// <summary>The result for a file.</summary>
-    internal sealed record Entry(ulong Ino, ulong Size, FileResult Result);
+    internal sealed record Entry(ulong Ino, ulong Size, FileResult Result)
+    {
+        /// <summary>Only for a <see cref="HistoryQuery"/>: the file's path, which begins with that of the query.
+        /// </summary>
+        public string Path { get; init; } = "";
+    }
 }

@@ -1,5 +1,4 @@
 using System;
-using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
@@ -11,7 +10,6 @@ using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
-using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Explorer;
 
@@ -25,60 +23,64 @@ internal sealed class VerbService(
     /// <summary>Further requests wait, so that users cannot crowd out the mover.</summary>
     public const int MaxRunning = 4;
 
+    /// <summary>How the result for a ticket with too few rights begins.</summary>
+    public const string Denied = "Access is denied.";
+
+    private const string Elsewhere = "It is on another drive or filesystem, or the request took too long.";
+    private const string Malformed =
+        "The archiver does not understand the request. Both programs must have the same version.";
+
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ListingTimeout = TimeSpan.FromMinutes(30);
     private static readonly TimeSpan ReplyInterval = TimeSpan.FromMilliseconds(250);
 
-    private readonly SemaphoreSlim _running = new(MaxRunning);
+    // Queries have their own places, because a recall from tape can take hours.
+    private readonly VerbQueue _changes = new(MaxRunning, maxOfUser: 2);
+    private readonly VerbQueue _queries = new(MaxRunning, maxOfUser: 2);
+    private readonly VerbQueue _detached = new(maxCount: 64, maxOfUser: 16);
 
-    /// <summary>Reads a request, and replies regularly until it is finished. A disconnect cancels it.</summary>
+    /// <summary>Reads a request, and replies regularly until it is finished. A disconnect cancels it, unless it is
+    /// detached.</summary>
     public async Task AnswerAsync(Stream client, CancellationToken stop)
     {
         using var abandoned = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var work = Task.FromResult<string?>(null);
+        var progress = new VerbProgress(new MoverReport(time, warn));
+
+        // The work never waits for the client, which may have stopped reading.
+        var work = Task.Run(() => TryRunAsync(client, progress, abandoned.Token), CancellationToken.None);
         try
         {
-            var request = await ReadAsync(client, stop);
-            var progress = new Progress(new MoverReport(time, warn));
-
-            // The work never waits for the client, which may have stopped reading.
-            work = Task.Run(() => TryRunAsync(request, progress, abandoned.Token), CancellationToken.None);
-            for (bool isLast = false; !isLast;)
+            for (VerbReply? reply = null; reply is not { IsLast: true };)
             {
-                isLast = await Task.WhenAny(work, Task.Delay(ReplyInterval, time, stop)) == work;
-                await ServicePipe.WriteAsync(client, progress.Take(isLast, isLast ? await work : null), stop);
+                bool isDone = await Task.WhenAny(work, progress.Due, Task.Delay(ReplyInterval, time, stop)) == work;
+                reply = progress.Take(isDone, isDone ? await work : null);
+                await ServicePipe.WriteAsync(client, reply, stop);
             }
         }
         catch (Exception exception) when (exception is IOException or OperationCanceledException)
         {
             await abandoned.CancelAsync();
-            _ = await work;
         }
+
+        string? error = await work;
+        if (progress.IsDetached && (error is not null || progress.FailedCount > 0))
+            warn($"A recall that a user requested is incomplete. {error ?? $"{progress.FailedCount} files failed."}");
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _running.Dispose();
-
-    private async Task<VerbRequest?> ReadAsync(Stream client, CancellationToken stop)
+    public void Dispose()
     {
-        using var timeout = new CancellationTokenSource(RequestTimeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stop);
-        var request = await ServicePipe.ReadAsync<VerbRequest>(client, either.Token);
-        bool isValid = request is { Tickets.Count: > 0 and <= VerbRequest.MaxTickets }
-            && Enum.IsDefined(request.Verb)
-            && request.Tickets.All(ticket => ticket is { Length: FileTicket.Bytes })
-            && (!request.ListsVersions || request.Tickets.Count == 1);
-        return isValid ? request : null;
+        _changes.Dispose();
+        _queries.Dispose();
+        _detached.Dispose();
     }
 
     // Returns the error for the user.
-    private async Task<string?> TryRunAsync(
-        VerbRequest? request, Progress progress, CancellationToken cancellationToken)
+    private async Task<string?> TryRunAsync(Stream client, VerbProgress progress, CancellationToken cancellationToken)
     {
-        if (request is null)
-            return "The archiver does not understand the request. Both programs must have the same version.";
         try
         {
-            await RunAsync(request, progress, cancellationToken);
+            await RunAsync(client, progress, cancellationToken);
             return null;
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -93,68 +95,142 @@ internal sealed class VerbService(
         catch (Exception exception)
         {
             // No request may end the process, which serves the recalls of all users.
-            warn($"A request from Explorer failed: {exception}");
+            warn($"A user's request failed: {exception}");
             return "The archiver failed. Its log has the reason; tell your administrator.";
         }
     }
 
-    private async Task RunAsync(VerbRequest request, Progress progress, CancellationToken cancellationToken)
+    private async Task<VerbRequest> ReadAsync(Stream client, VerbRequest? first, CancellationToken cancellationToken)
     {
-        await using var target = await open(cancellationToken);
-        var allowed = new List<NamedFile>();
-        foreach (var (ticket, isGenuine) in request.Tickets.Zip(target.Check([.. request.Tickets])))
+        using var timeout = new CancellationTokenSource(first is null ? RequestTimeout : ListingTimeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
         {
-            var file = new NamedFile("", FileTicket.InoOf(ticket), IsOperand: true);
-            if (!isGenuine)
-                progress.Add(file, 0, FileResult.Failed("It is on another drive, or the request took too long."));
-            else if (!FileTicket.Allows(ticket, request.Verb))
-                progress.Add(file, 0, FileResult.Failed("Access is denied."));
-            else
-                allowed.Add(file);
+            var request = await ServicePipe.ReadAsync<VerbRequest>(client, either.Token);
+            return request?.IsValid(first) == true ? request : throw new IOException(Malformed);
+        }
+        catch (OperationCanceledException exception) when (timeout.IsCancellationRequested)
+        {
+            throw new IOException("The request took too long to arrive. Repeat it.", exception);
+        }
+    }
+
+    private async Task RunAsync(Stream client, VerbProgress progress, CancellationToken cancellationToken)
+    {
+        var peer = client as PeerStream;
+        var request = await ReadAsync(client, first: null, cancellationToken);
+        await using var target = await open(cancellationToken);
+        if (request.Query is { } query)
+        {
+            if (Admit(request, peer, progress) is { } user)
+                await QueueAsync(() => target.SearchAsync(request.Verb, query, user, progress, cancellationToken));
+            return;
+        }
+
+        var allowed = new List<ulong>();
+        int count = 0;
+        for (var part = request; ; part = await ReadAsync(client, request, cancellationToken))
+        {
+            if ((count += part.Tickets.Count) > VerbRequest.MaxFiles)
+                throw new IOException(Malformed);
+            allowed.AddRange(Admit(part, target, peer, progress));
+            if (!part.HasMore)
+                break;
+            progress.Acknowledge(isDetached: false);
         }
 
         if (allowed.Count == 0)
             return;
-        progress.IsQueued = true;
-        using var held = await _running.HoldAsync(cancellationToken);
-        progress.IsQueued = false;
-        string command = request.ListsVersions ? "versions" : $"{request.Verb}".ToLowerInvariant();
-        _ = await (command == "status" ? WalkAsync() : target.Failures.TrackAsync(target.Volume, command, WalkAsync));
+        progress.Phase = "waiting for other requests";
+        await (request.IsDetached
+            ? _detached.RunAsync(peer?.Uid, DetachAsync, cancellationToken)
+            : QueueAsync(WalkAsync));
 
-        async Task<int> WalkAsync()
+        Task DetachAsync()
+        {
+            allowed.ForEach(ino => progress.Add(new NamedFile("", ino, IsOperand: true), 0, FileResult.Done));
+            progress.Acknowledge(isDetached: true);
+            return QueueAsync(WalkAsync);
+        }
+
+        // Only the user's process knows which files were named, and so whether an exemption refuses a release.
+        async Task WalkAsync()
         {
             var operation = await target.MakeOperationAsync(request, progress.Report, cancellationToken);
-            await new TreeWalk(target.Volume, operation, progress.Add).RunAsync(allowed, cancellationToken);
-            return progress.HasFailed ? ExitCodes.Failed : ExitCodes.Success;
+            await new TreeWalk(target.Volume, operation, progress.Add).RunAsync(
+                allowed.Select(ino => new NamedFile("", ino, request.Verb != Verb.ReleaseUnpinned)), cancellationToken);
+        }
+
+        Task QueueAsync(Func<Task> work)
+        {
+            progress.Phase = "waiting for other requests";
+            var queue = request.Verb is Verb.Status or Verb.Versions or Verb.History ? _queries : _changes;
+            return queue.RunAsync(
+                peer?.Uid,
+                () => CommandOf(request) is { } command
+                    ? target.Failures.TrackAsync(target.Volume, command, StartAsync)
+                    : StartAsync(),
+                cancellationToken);
+
+            async Task<int> StartAsync()
+            {
+                progress.Phase = null;
+                await work();
+                return progress.FailedCount > 0 ? ExitCodes.Failed : ExitCodes.Success;
+            }
         }
     }
 
-    private sealed class Progress(MoverReport report)
+    // The command under which failures of the store are recorded; null: they are not.
+    private static string? CommandOf(VerbRequest request) => request switch
     {
-        private readonly ConcurrentQueue<VerbReply.Entry> _finished = new();
+        { ListsVersions: true } or { Verb: Verb.Versions or Verb.History } => "versions",
+        { Verb: Verb.Status } or { Query.Restore.IsDry: true } => null,
+        { Verb: Verb.ReleaseUnpinned } => "release",
+        _ => $"{request.Verb}".ToLowerInvariant(),
+    };
 
-        public MoverReport Report => report;
-
-        public bool IsQueued { get; set; }
-
-        public bool HasFailed { get; private set; }
-
-        public void Add(NamedFile file, ulong size, FileResult result)
+    // The inodes to which the tickets prove the rights for the verb.
+    private static IEnumerable<ulong> Admit(
+        VerbRequest part, IVerbTarget target, PeerStream? peer, VerbProgress progress)
+    {
+        uint needed = FileTicket.RightsFor(part.Verb);
+        var proven = peer?.TakeRights(part.Tickets) ?? part.Tickets.Zip(
+            target.Check([.. part.Tickets]),
+            (ticket, isGenuine) => isGenuine ? FileTicket.RightsOf(ticket) : (uint?)null);
+        foreach (var (ino, rights) in part.Tickets.Select(FileTicket.InoOf).Zip(proven))
         {
-            if (result.Outcome == FileOutcome.Failed)
-                HasFailed = true;
-            _finished.Enqueue(new(file.Ino, size, result));
-        }
+            if ((rights & needed) == needed)
+            {
+                yield return ino;
+                continue;
+            }
 
-        public VerbReply Take(bool isLast, string? error)
-        {
-            var files = new List<VerbReply.Entry>();
-            while (_finished.TryDequeue(out var file))
-                files.Add(file);
-            string? phase = IsQueued ? "waiting for other requests"
-                : report.BytesRecalled.Value > 0 ? $"{ByteText.Of(report.BytesRecalled.Value)} transferred"
-                : null;
-            return new VerbReply(files, phase, isLast, error);
+            string reason = rights is null ? Elsewhere
+                : peer is null || needed == FileTicket.ReadData ? Denied
+                : $"{Denied} You must own it, or have permission to write it.";
+            progress.Add(new NamedFile("", ino, IsOperand: true), 0, FileResult.Failed(reason));
         }
+    }
+
+    // The same for the directories of a query. Only a socket tells who the user is.
+    private static UserScope? Admit(VerbRequest request, PeerStream? peer, VerbProgress progress)
+    {
+        const uint Search = FileTicket.ReadData | FileTicket.Traverse;
+        var query = request.Query!;
+        var rights = peer?.TakeRights(request.Tickets) ?? throw new IOException(Malformed);
+        var ways = request.Tickets
+            .Zip(query.Names, (ticket, names) => new UserScope.Way(FileTicket.InoOf(ticket), names))
+            .ToList();
+        bool isRestore = request.Verb == Verb.Restore;
+        string? refusal = rights.Contains(null) ? Elsewhere
+            : rights.Any(one => (one & Search) != Search) ? $"{Denied} You need permission to search its directory."
+            : isRestore && (rights[^1] & FileTicket.AddFile) == 0
+                ? $"{Denied} You need permission to write the directory. Choose another path with --to."
+            : null;
+        if (refusal is null)
+            return isRestore ? new UserScope(peer.Uid, ways[..^1], ways[^1]) : new UserScope(peer.Uid, ways);
+        progress.Fail(query.Path, refusal);
+        return null;
     }
 }

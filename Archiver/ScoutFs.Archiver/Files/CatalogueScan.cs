@@ -26,6 +26,9 @@ internal sealed class CatalogueScan(ArchiveView store, ulong number)
     /// <summary>The clock of this host.</summary>
     public TimeProvider Time { get; init; } = store.Set.Time;
 
+    /// <summary>Hides all that an ordinary user may not see; null: nothing is hidden.</summary>
+    public UserScope? User { get; init; }
+
     /// <summary>The clock log, once reading has begun.</summary>
     public ClockLog Clock { get; private set; } = new([]);
 
@@ -55,7 +58,11 @@ internal sealed class CatalogueScan(ArchiveView store, ulong number)
         await catalogue.SelectAsync(inodes.Union(KeyRanges.Of([0])), cancellationToken);
         _losses = await catalogue.ListLossesAsync(cancellationToken);
         await foreach (var inode in catalogue.ReadInodesAsync(damage => _damage.Add(damage.Message), cancellationToken))
-            yield return _times!.Apply(InodeHistory.WithLatestCopies(inode));
+        {
+            var records = _times!.Apply(InodeHistory.WithLatestCopies(inode));
+            if ((User?.Filter(records) ?? records) is [_, ..] seen)
+                yield return seen;
+        }
     }
 
     /// <summary>The reasons why a search of the history that was read may have a wrong result.</summary>

@@ -93,10 +93,8 @@ internal sealed class CatalogueTree
         _inodes ??= await snapshot.FindTreeAsync(_top, cancellationToken);
         await foreach (var records in _catalogue.ReadAsync(snapshot, _inodes, cancellationToken))
         {
-            var inside = records.Where(record => !record.IsGone && record.Links.Any(IsInside));
-            foreach (var same in inside.GroupBy(ArchivedVersion.IdOf))
+            foreach (var version in ArchivedVersion.Of(records, record => record.Links.Any(IsInside)))
             {
-                var version = new ArchivedVersion(same.Last(), same.First().Time);
                 if (!version.Inode.IsDirectory)
                     yield return (PathOf(version.Record.Links.First(IsInside), rules), version);
             }

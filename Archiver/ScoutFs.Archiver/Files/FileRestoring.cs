@@ -26,7 +26,10 @@ internal sealed class FileRestoring(IArchiveVolume volume, FileRecall recall, IF
     // Blocks that may still be recalled; null before the first batch.
     private long? _room;
 
-    /// <summary>Files that were not recalled for lack of space.</summary>
+    /// <summary>No file is recalled. The copies are duplicated within the archive.</summary>
+    public bool IsOffline { get; init; }
+
+    /// <summary>Files that were not recalled.</summary>
     public long OfflineCount { get; private set; }
 
     /// <inheritdoc/>
@@ -37,7 +40,7 @@ internal sealed class FileRestoring(IArchiveVolume volume, FileRecall recall, IF
         IReadOnlyList<InodeDescription> inodes, Action<ulong, FileResult> finish, CancellationToken cancellationToken)
     {
         var failed = new ConcurrentDictionary<ulong, string?>();
-        _room ??= CapacityOf(await volume.GetSpaceAsync(cancellationToken));
+        _room ??= IsOffline ? 0 : CapacityOf(await volume.GetSpaceAsync(cancellationToken));
         var fitting = new List<InodeDescription>();
 
         // Small files first: only those that are online are packed into containers.

@@ -1,3 +1,5 @@
+using System.Collections.Generic;
+
 namespace ScoutFs.Archiver.Files;
 
 /// <summary>The result of an operation for one file.</summary>
@@ -5,6 +7,15 @@ namespace ScoutFs.Archiver.Files;
 /// <param name="Message">Why it was skipped or failed.</param>
 internal readonly record struct FileResult(FileOutcome Outcome, string? Message = null)
 {
+    /// <summary>As text, it is printed although it is no failure.</summary>
+    public bool IsShown { get; init; }
+
+    /// <summary>The answer of <c>state</c>.</summary>
+    public ArchiveState? State { get; init; }
+
+    /// <summary>The answer of <c>versions</c>.</summary>
+    public IReadOnlyList<VersionRow>? Versions { get; init; }
+
     /// <summary>The file is now in the requested state.</summary>
     public static FileResult Done => new(FileOutcome.Done);
 

@@ -26,8 +26,10 @@ internal sealed class PathHistory
     public IEnumerable<ArchivedVersion> Versions => _states.Index()
         .GroupBy(state => ArchivedVersion.IdOf(state.Item.Record))
         .OrderBy(version => version.Last().Index)
-        .Select(version => new ArchivedVersion(
-            version.Last().Item.Record, version.Min(state => state.Item.Record.Time)));
+        .Select(version => new ArchivedVersion(version.Last().Item.Record, version.Min(state => state.Item.Record.Time))
+        {
+            DeletionTime = version.Last().Item.DeletionTime,
+        });
 
     /// <summary>Searches the catalogue.</summary>
     /// <param name="catalogue">The catalogue.</param>
@@ -139,7 +141,7 @@ internal sealed class PathHistory
         }
 
         states.Reverse();
-        return states;
+        return states.ConvertAll(state => state with { DeletionTime = ArchivedVersion.DeletionTimeOf(records) });
     }
 
     // When an inode that a restore has not finished was first recorded; null for any other.
@@ -154,6 +156,8 @@ internal sealed class PathHistory
     private sealed record State(InodeRecord Record, Period Period, bool HasPath)
     {
         public long ParentSince { get; init; }
+
+        public long? DeletionTime { get; init; }
 
         // What users have written in an unfinished tree is the newest state of its path.
         public bool IsPartial => Period.PartialSince is { } since

@@ -11,8 +11,8 @@ using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Files;
 
-/// <summary>Creates a file or a tree from the catalogue under a new name, with its data still offline.</summary>
-/// <remarks>Nothing that exists is changed. The top directory admits only root until the tree is complete.</remarks>
+/// <summary>Creates a file or a tree from the catalogue, or what a tree lacks, with its data still offline.</summary>
+/// <remarks>Nothing that exists is changed. A new directory admits only root until its tree is complete.</remarks>
 /// <param name="volume">The volume.</param>
 /// <param name="restorer">Gives each new inode its attributes.</param>
 /// <param name="now">The atime of restored files, in seconds since 1970: they are not to be released first.</param>
@@ -21,14 +21,38 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
 {
     private const string Exists = "It exists, and is not overwritten.";
     private const int ParallelCount = 16;
+    private const uint TypeMask = 0xf000;
+    private const uint CharacterType = 0x2000;
+    private const uint BlockType = 0x6000;
+    private const uint OwnerAccess = 0x1c0;
+    private const uint OthersAccess = 0x3f;
 
     private readonly CaseTwins _twins = new(volume);
+    private readonly List<ulong> _marked = [];
 
     // Something failed that the same command may complete later.
     private volatile bool _isRepeatable;
 
     /// <summary>The top directory exists, with its <see cref="RestoreMarker"/>, and its tree is completed.</summary>
     public bool IsResuming { get; init; }
+
+    /// <summary>Nothing is created, but all is reported as if it were.</summary>
+    public bool IsDry { get; init; }
+
+    /// <summary>The ordinary user for whom it works; null: an administrator.</summary>
+    public uint? User { get; init; }
+
+    /// <summary>A missing name whose inode is still on the volume was renamed, and is not restored.</summary>
+    public bool SkipsMoved { get; init; }
+
+    /// <summary>The directories that have had the <see cref="RestoreMarker"/>.</summary>
+    public IReadOnlyList<ulong> Marked => _marked;
+
+    /// <summary>Receives each inode that is restored, from any thread.</summary>
+    public Action<NamedFile, InodeRecord> Created { get; init; } = (_, _) => { };
+
+    /// <summary>Receives each entry that needs no restore, from any thread.</summary>
+    public Action<NamedFile, ulong, FileResult> Kept { get; init; } = (_, _, _) => { };
 
     /// <summary>Prints a message that is no failure.</summary>
     public Action<string> Report { get; init; } = _ => { };
@@ -41,23 +65,10 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     /// <exception cref="VolumeCallException">The name exists, or the volume refused a step.</exception>
     public async Task<ulong> RestoreFileAsync(InodeRecord record, IReadOnlyList<Place> places)
     {
-        // Not cancelable, so that an interrupted command leaves no half-made file.
-        if (!new ArchivedVersion(record, record.Time).IsRestorable)
-            throw new VolumeCallException(VolumeFault.Gone, "The data of this version was not archived.");
-        var (ino, isNew) = await CreateAsync(record, places[0]);
-        var progress = isNew
-            ? RestoreProgress.Created
-            : await restorer.ResumeAsync(ino, record, CancellationToken.None);
-        if (progress == RestoreProgress.Foreign)
-            throw new VolumeCallException(VolumeFault.Changed, Exists);
-        if (progress == RestoreProgress.Done)
-            return ino;
-        foreach (var place in places.Skip(1))
-            await volume.LinkAsync(ino, place.Directory, place.Name, CancellationToken.None);
-
-        // The recall that follows reports a damaged copy.
-        var used = record with { Atime = new RecordTime(now, 0) };
-        _ = await restorer.CompleteAsync(ino, used, progress == RestoreProgress.Sized, CancellationToken.None);
+        if (WhyNotRestore(record) is { } reason)
+            throw new VolumeCallException(VolumeFault.Gone, reason);
+        ulong ino = IsDry ? 0 : await MakeFileAsync(User is null ? record : UserScope.Strip(record), places);
+        Created(new NamedFile(places[0].Path, ino, IsOperand: false), record);
         return ino;
     }
 
@@ -66,7 +77,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     /// history of the path from then on.</remarks>
     /// <param name="top">The directory.</param>
     /// <param name="tree">What is below it.</param>
-    /// <param name="place">Where to create it.</param>
+    /// <param name="place">Where to create it, or the directory to fill.</param>
     /// <param name="marker">Identifies the command.</param>
     /// <param name="archive">Archives the files below the new inode, and returns whether all succeeded.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
@@ -84,22 +95,30 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         var (shared, local) = await volume.GetNamesAsync(cancellationToken);
         var records = tree.ReadAsync(cancellationToken).Append(top with { Links = [] });
         await _twins.FindAsync(names, records, shared.IgnoresCase);
-        List<Made> made = [await MakeDirectoryAsync(top, place)];
-        await volume.SetXattrAsync(made[0].Ino, RestoreMarker.Xattr, marker.ToBytes(), CancellationToken.None);
+        var rules = shared.IgnoresCase ? shared : local;
+        List<Made> made = [await OpenDirectoryAsync(top, place, isTop: true)];
         for (int i = 0; i < made.Count; i++)
         {
             var parent = made[i];
-            await _twins.PlaceAsync(
-                parent.Record.Ino,
-                parent.Ino,
-                record => new ArchivedVersion(record, record.Time).IsRestorable,
-                (link, notice) => Report($"{parent.PlaceOf(link, local).Path}: {notice}"),
-                cancellationToken);
+            if (parent.Entries is null && !IsDry)
+            {
+                await _twins.PlaceAsync(
+                    parent.Record.Ino,
+                    parent.Ino,
+                    record => WhyNotRestore(record) is null,
+                    (link, notice) => Report($"{parent.PlaceOf(link, local).Path}: {notice}"),
+                    cancellationToken);
+            }
+
             foreach (var child in subdirectories[parent.Record.Ino].Where(child => names.Holds(child, child.Links[0])))
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 var at = parent.PlaceOf(child.Links[0], local);
-                await TryAsync(at.Path, async () => made.Add(await MakeDirectoryAsync(child, at)));
+                await TryAsync(at.Path, async () =>
+                {
+                    if (at.Existing != 0 || !await SkipMovedAsync(child, at))
+                        made.Add(await OpenDirectoryAsync(child, at, isTop: false));
+                });
             }
         }
 
@@ -114,13 +133,103 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
             links.ForEach(link => Selected(tree.PathOf(link, local)));
             var places = links.ConvertAll(link => directories[link.Directory].PlaceOf(link, local));
             if (places.Count > 0 && !record.ToState().IsDirectory)
-                await TryAsync(places[0].Path, () => RestoreFileAsync(record, places));
+                await TryAsync(places[0].Path, () => FillAsync(record, places));
         });
-        foreach (var (record, ino, path) in Enumerable.Reverse(made))
-            await TryAsync(path, () => restorer.CompleteAsync(ino, record, hasSize: false, cancellationToken));
-        if (await archive(made[0].Ino) && !_isRepeatable)
-            await volume.RemoveXattrAsync(made[0].Ino, RestoreMarker.Xattr, cancellationToken);
+        foreach (var (record, ino, path) in Enumerable.Reverse(made).Where(one => one.Entries is null))
+        {
+            if (!IsDry)
+                await TryAsync(path, () => restorer.CompleteAsync(ino, record, hasSize: false, cancellationToken));
+            Created(new NamedFile(path, ino, IsOperand: false), record);
+        }
+
+        if (!IsDry && await archive(made[0].Ino) && !_isRepeatable)
+        {
+            foreach (ulong ino in _marked)
+                await volume.RemoveXattrAsync(ino, RestoreMarker.Xattr, cancellationToken);
+        }
+
         return made[0].Ino;
+
+        async Task<Made> OpenDirectoryAsync(InodeRecord record, Place at, bool isTop)
+        {
+            var own = marker with { Ino = record.Ino };
+            return at.Existing == 0
+                ? await MakeDirectoryAsync(record, at, isTop || at.IsBesideOthers ? own : null)
+                : await EnterAsync(record, at, own, rules, cancellationToken);
+        }
+    }
+
+    // Not cancelable, so that an interrupted command leaves no half-made file.
+    private async Task<ulong> MakeFileAsync(InodeRecord record, IReadOnlyList<Place> places)
+    {
+        var (ino, isNew) = await CreateAsync(record, places[0]);
+        var progress = isNew
+            ? RestoreProgress.Created
+            : await restorer.ResumeAsync(ino, record, CancellationToken.None);
+        if (progress == RestoreProgress.Foreign)
+            throw new VolumeCallException(VolumeFault.Changed, Exists);
+        if (progress == RestoreProgress.Done)
+            return ino;
+        foreach (var place in places.Skip(1))
+            await volume.LinkAsync(ino, place.Directory, place.Name, CancellationToken.None);
+
+        // The recall that follows reports a damaged copy.
+        var used = record with { Atime = new RecordTime(now, 0) };
+        _ = await restorer.CompleteAsync(ino, used, progress == RestoreProgress.Sized, CancellationToken.None);
+        return ino;
+    }
+
+    private string? WhyNotRestore(InodeRecord record) =>
+        !new ArchivedVersion(record, record.Time).IsRestorable ? "The data of this version was not archived."
+        : User is not null && (record.Mode & TypeMask) is CharacterType or BlockType
+            ? "It is a device node, which only an administrator can restore."
+        : null;
+
+    private async Task FillAsync(InodeRecord record, List<Place> places)
+    {
+        foreach (var place in places.Where(place => place.Existing != 0))
+            Kept(new NamedFile(place.Path, place.Existing, IsOperand: false), record.Size, FileResult.Unchanged);
+        if (places.FindAll(place => place.Existing == 0) is [var first, ..] missing
+            && !await SkipMovedAsync(record, first))
+            _ = await RestoreFileAsync(record, missing);
+    }
+
+    // The catalogue learns of a rename only after the quiet time.
+    private async Task<bool> SkipMovedAsync(InodeRecord record, Place place)
+    {
+        if (!SkipsMoved || !place.IsBesideOthers || record.Links.Count > 1
+            || await volume.FindInodeAsync(record.Ino, CancellationToken.None) is null)
+            return false;
+        var result = FileResult.Skipped("It exists under another name. For a second one, restore it by its path.");
+        Kept(new NamedFile(place.Path, 0, IsOperand: false), record.Size, result with { IsShown = true });
+        return true;
+    }
+
+    // A directory is resumed only while it admits only root. Otherwise a user could have put the files of others
+    // into it, and would become their owner.
+    private async Task<Made> EnterAsync(
+        InodeRecord record, Place place, RestoreMarker marker, NameRules rules, CancellationToken cancellationToken)
+    {
+        if (await volume.DescribeAsync([place.Existing], cancellationToken) is not [{ Inode.IsDirectory: true } found])
+            throw new VolumeCallException(VolumeFault.Changed, "A file has the name of this directory. Rename it.");
+        var (inode, isMarked) = (found.Inode, RestoreMarker.Of(found.Xattrs) == marker);
+        bool isBlank = User is null && inode.Ino != record.Ino
+            && RestoreMarker.IsBlank(inode.Mode, inode.Uid, inode.Size);
+        if (isBlank || (isMarked && inode.Uid == 0 && (inode.Mode & OthersAccess) == 0))
+            return await MakeDirectoryAsync(record, place with { IsResumed = true }, marker);
+        if (User is { } user && !place.IsWritable && (inode.Uid != user || (inode.Mode & OwnerAccess) != OwnerAccess))
+        {
+            throw new VolumeCallException(
+                VolumeFault.Changed, "It is not a writable directory of yours. If you may write it, name it instead.");
+        }
+
+        if (isMarked)
+            _marked.Add(inode.Ino);
+        var entries = new Dictionary<string, ulong>(
+            rules.IgnoresCase ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal);
+        await foreach (var (ino, name, _) in volume.ListDirectoryAsync(inode.Ino, cancellationToken))
+            entries[name] = ino;
+        return new Made(record, inode.Ino, place.Path) { Entries = entries };
     }
 
     private static async Task<(NameConflictResolver Names, ILookup<ulong, InodeRecord> Subdirectories)> ReadNamesAsync(
@@ -144,17 +253,30 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         return (names, directories.ToLookup(directory => directory.Links[0].Directory));
     }
 
-    private async Task<Made> MakeDirectoryAsync(InodeRecord record, Place place)
+    private async Task<Made> MakeDirectoryAsync(InodeRecord record, Place place, RestoreMarker? marker)
     {
+        if (record.Uid != (User ?? record.Uid))
+            throw new VolumeCallException(VolumeFault.Changed, "It belonged to another user. Ask an administrator.");
+
         // The record may itself be of a partial tree.
         var xattrs = record.Xattrs?.Where(xattr => xattr.Key != RestoreMarker.Xattr).ToDictionary();
-        return new Made(record with { Xattrs = xattrs }, (await CreateAsync(record, place)).Ino, place.Path);
+        record = User is null ? record with { Xattrs = xattrs } : UserScope.Strip(record);
+        ulong ino = IsDry || place.Existing != 0 ? place.Existing : (await CreateAsync(record, place)).Ino;
+        if (marker is not null && !IsDry)
+        {
+            await volume.SetXattrAsync(ino, RestoreMarker.Xattr, marker.ToBytes(), CancellationToken.None);
+            _marked.Add(ino);
+        }
+
+        return new Made(record, ino, place.Path) { IsResumed = place.IsResumed };
     }
 
     private async Task<(ulong Ino, bool IsNew)> CreateAsync(InodeRecord record, Place place)
     {
         var made = await _twins.CreateAsync(place.Directory, place.Name, record, CancellationToken.None);
-        return made.IsNew || IsResuming ? made : throw new VolumeCallException(VolumeFault.Refused, Exists);
+        return made.IsNew || IsResuming || place.IsResumed
+            ? made
+            : throw new VolumeCallException(VolumeFault.Refused, Exists);
     }
 
     private async Task TryAsync(string path, Func<Task> step)
@@ -175,14 +297,37 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     /// <param name="Directory">Inode number of its directory on the volume.</param>
     /// <param name="Name">Its name.</param>
     /// <param name="Path">Its path, for messages.</param>
-    internal readonly record struct Place(ulong Directory, string Name, string Path);
+    internal readonly record struct Place(ulong Directory, string Name, string Path)
+    {
+        /// <summary>The inode that has the name, and is left as it is; 0: none is known.</summary>
+        public ulong Existing { get; init; }
+
+        /// <summary>The user has proved that it may write to <see cref="Existing"/>.</summary>
+        public bool IsWritable { get; init; }
+
+        /// <summary>Its directory is not from this restore.</summary>
+        public bool IsBesideOthers { get; init; }
+
+        /// <summary>An interrupted restore has made its directory, and so whatever has the name.</summary>
+        public bool IsResumed { get; init; }
+    }
 
     private sealed record Made(InodeRecord Record, ulong Ino, string Shown)
     {
+        // Only of a directory that is not from this restore.
+        public Dictionary<string, ulong>? Entries { get; init; }
+
+        public bool IsResumed { get; init; }
+
         public Place PlaceOf(LinkRecord link, NameRules rules)
         {
             string name = RecordText.Decode(link.Name);
-            return new Place(Ino, name, Path.Join(Shown, rules.ToShown(name)));
+            return new Place(Ino, name, Path.Join(Shown, rules.ToShown(name)))
+            {
+                Existing = Entries?.GetValueOrDefault(name) ?? 0,
+                IsBesideOthers = Entries is not null,
+                IsResumed = IsResumed,
+            };
         }
     }
 }

@@ -60,9 +60,10 @@ internal sealed class TreeWalk(
     /// <summary>The same for exactly these inodes: directories are not entered.</summary>
     public async Task RunAsync(IEnumerable<NamedFile> inodes, CancellationToken cancellationToken)
     {
-        _batch.AddRange(inodes);
-        await FlushAsync(null, cancellationToken);
-        await volume.SyncAsync(cancellationToken);
+        using var offline = new StoreOrder();
+        foreach (var inode in inodes)
+            await AddAsync(inode, offline, cancellationToken);
+        await FinishAsync(offline, cancellationToken);
     }
 
     private async Task FinishAsync(StoreOrder offline, CancellationToken cancellationToken)

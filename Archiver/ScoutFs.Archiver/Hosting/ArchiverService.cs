@@ -14,7 +14,7 @@ using ScoutFs.Hosting;
 namespace ScoutFs.Archiver.Hosting;
 
 /// <summary>The service parts of <c>run</c>, unused with --once: the startup wait, the name lock, metrics and the
-/// Explorer menu.</summary>
+/// requests of users.</summary>
 /// <param name="config">The configuration file; null: the default one.</param>
 /// <param name="report">Metrics and log.</param>
 /// <param name="findMover">The mover; null until it exists.</param>
@@ -60,13 +60,10 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
             ulong fsid = (await session.Volume.GetSpaceAsync(cancellationToken)).Fsid;
             _nameLock = host.TakeNameLock(session.Settings.Name, fsid, session.Store.Name);
             await session.Volume.ExplainWaitingAsync(0, "", cancellationToken);
-            if (OperatingSystem.IsWindows())
-            {
-                // Linked, so that the menu is removed at once: the node kills an archiver that is slow to stop.
-                _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-                _explorer = VerbListener.RunAsync(host, config, session.Volume.MountPoint, report, _stop.Token);
-            }
 
+            // Linked, so that the menu is removed at once: the node kills an archiver that is slow to stop.
+            _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            _explorer = host.ServesUsers ? ServeUsersAsync(session.Volume.MountPoint, _stop.Token) : Task.CompletedTask;
             return session;
         }
         catch (StoreException exception) when (session is null)
@@ -82,6 +79,18 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
                 await session.DisposeAsync();
             throw;
         }
+    }
+
+    private async Task ServeUsersAsync(string mountPoint, CancellationToken stop)
+    {
+        using var service = new VerbService(
+            async token => new SessionTarget(await ArchiverSession.OpenAsync(host, config, token, mountPoint)),
+            report.Warn,
+            host.Time);
+        if (OperatingSystem.IsWindows())
+            await VerbListener.RunAsync(service, mountPoint, report, stop);
+        else if (OperatingSystem.IsLinux())
+            await VerbSocket.RunAsync(service, mountPoint, report, host.Time, stop);
     }
 
     // A failure is only logged, because exiting would block the readers of offline files.

@@ -27,6 +27,9 @@ internal class ArchiverHost
     /// <summary>This process.</summary>
     public virtual ProcessIdentity Process => ProcessIdentity.Current;
 
+    /// <summary>Whether <c>run</c> listens for the requests of users.</summary>
+    public bool ServesUsers { get; init; }
+
     /// <summary>The tape drives and changers.</summary>
     public virtual IScsiBus Scsi => field ??= new SystemScsiBus();
 

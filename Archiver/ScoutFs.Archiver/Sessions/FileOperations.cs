@@ -50,6 +50,17 @@ internal static class FileOperations
         WindowBytes = session.Tapes?.WindowBytes ?? long.MaxValue,
     };
 
+    /// <summary>Passes new copies on from the first store to the others.</summary>
+    public static async Task ReplicateAsync(
+        ArchiverSession session, IFileOutput output, CancellationToken cancellationToken)
+    {
+        if (session.Stores.All.Count == 1)
+            return;
+        output.Phase = "updating the other stores";
+        if (!await session.ReplicateAsync(await session.FindNumberAsync(cancellationToken), cancellationToken))
+            throw new StoreException("Not all stores have the new copies yet. A running archiver keeps trying.");
+    }
+
     /// <summary>The file data in a session's archive.</summary>
     public static ContentsArchive ContentsOf(ArchiverSession session) =>
         new(session.Volume, session.Stores.First, session.Settings.Archive.ReadsBack);

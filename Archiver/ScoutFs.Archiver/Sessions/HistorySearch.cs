@@ -7,12 +7,18 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Hosting;
 
 namespace ScoutFs.Archiver.Sessions;
 
 /// <summary>What <c>versions</c> and <c>restore</c> share: the search for a path in a catalogue.</summary>
 internal sealed class HistorySearch(IArchiveVolume volume, CatalogueScan catalogue, ulong ownNumber)
 {
+    /// <summary>The answer to a user, whether or not another user had a file at the path.</summary>
+    public const string NotOfUser =
+        "The archive has nothing of yours at this path. It was never archived, has expired, "
+        + "or it or its directory belonged to another user. An administrator can search all files.";
+
     /// <summary>The catalogue.</summary>
     public CatalogueScan Catalogue => catalogue;
 
@@ -40,23 +46,33 @@ internal sealed class HistorySearch(IArchiveVolume volume, CatalogueScan catalog
         },
     };
 
-    /// <summary>Selects the catalogue.</summary>
+    /// <summary>Refuses that option for an ordinary user, whose UID may have been another's there.</summary>
+    public static void RefuseFrom(ulong? from)
+    {
+        if (from is not null)
+            throw new NodeException("Only an administrator can use --from. Omit it.", ExitCodes.Usage);
+    }
+
+    /// <summary>Selects the catalogue, or a user's part of it.</summary>
     public static async Task<HistorySearch> OpenAsync(
-        ArchiverSession session, ulong? from, CancellationToken cancellationToken)
+        ArchiverSession session, ulong? from, CancellationToken cancellationToken, UserScope? user = null)
     {
         // Not the session's FindNumberAsync, which takes a replica that stands in for the first store as rolled back.
         var epoch = await session.ReadEpochAsync(cancellationToken);
-        var scan = new CatalogueScan(session.Store, from ?? epoch.Number);
+        var scan = new CatalogueScan(session.Store, from ?? epoch.Number) { User = user };
         return new HistorySearch(session.Volume, scan, epoch.Number)
         {
             Losses = await scan.Coverage.Losses.ListCurrentAsync(epoch, cancellationToken),
         };
     }
 
-    /// <summary>The history of a path as typed, or why there is none.</summary>
+    /// <summary>The history of a path as typed, or of the one that a user has asked for, or why there is none.
+    /// </summary>
     public async Task<(PathHistory? History, string Failure)> FindAsync(
         string path, CancellationToken cancellationToken)
     {
+        if (Catalogue.User is { } user)
+            return (await FindAsync(user, cancellationToken), NotOfUser);
         if (await volume.SplitAsync(path, cancellationToken) is not { } names)
             return (null, "The path is outside the configured volume.");
         var rules = (await volume.GetNamesAsync(cancellationToken)).Local;
@@ -81,6 +97,18 @@ internal sealed class HistorySearch(IArchiveVolume volume, CatalogueScan catalog
                 + "\"scoutfs-archiver archive\" on it first."
             : "The catalogue has no such path. It was never archived, or \"clean\" has removed it. "
                 + "For the files of an earlier volume, use --from or \"rebuild\".");
+    }
+
+    private async Task<PathHistory?> FindAsync(UserScope user, CancellationToken cancellationToken)
+    {
+        foreach (var (directory, names) in user.Sources)
+        {
+            var history = await PathHistory.FindAsync(Catalogue, directory, names, NameRules.Exact, cancellationToken);
+            if (history.Versions.Any())
+                return history;
+        }
+
+        return null;
     }
 
     // A file that exists beside the path under another spelling was made on Linux, and is no version of it.

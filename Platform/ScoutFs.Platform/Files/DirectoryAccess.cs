@@ -57,10 +57,16 @@ public static class DirectoryAccess
         string NewName() => Path.Combine(path, $"probe-{Guid.NewGuid():n}.unfinished");
     });
 
-    /// <summary>Describes an error of a file operation. A denial names the account.</summary>
-    public static string Describe(Exception exception) => exception is UnauthorizedAccessException
-        ? $"{exception.Message} Give {Account} the right to read, change and delete files there."
-        : exception.Message;
+    /// <summary>Describes an error of a file operation in a store. A denial names the account. An unprivileged one
+    /// may be that of a user, who must get no access.</summary>
+    public static string Describe(Exception exception) => exception switch
+    {
+        not UnauthorizedAccessException => exception.Message,
+        _ when Environment.IsPrivilegedProcess =>
+            $"{exception.Message} Give {Account} the right to read, change and delete files there.",
+        _ => $"{exception.Message} It is closed to {Account}. Only the archiver's own account needs access, because a "
+            + "store has the data of all users: run the command as that account.",
+    };
 
     private static string? FindFault(string path, Action use)
     {

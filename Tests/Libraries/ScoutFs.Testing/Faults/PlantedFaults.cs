@@ -765,7 +765,7 @@ internal static class PlantedFaults
             "The restore of a directory leaves files out silently.",
             ArchiverSimulation,
             new SourceChange(
-                Archiver + "Commands/RestoreCommand.cs",
+                Archiver + "Sessions/PathRestore.cs",
                 "!await ReportOmittedAsync(",
                 "PLANTED || !await ReportOmittedAsync(")),
         new(

@@ -148,7 +148,41 @@ internal sealed class VerbTests
         Write(12, "");
         var results = await RunAsync(Verb.Recall);
         Assert.That(results, Has.Count.EqualTo(VerbRequest.MaxTickets + 2).And.Not.ContainKey("12"));
-        Assert.That(_answers, Has.Count.EqualTo(2));
+        Assert.That(_answers, Has.Count.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Recall_OfManyMessages_FollowsTheOrderOfTheStore()
+    {
+        // The walk meets these first, and their copies are in a later container than those of 10 and 11.
+        const ulong First = 100, Count = 5 * VerbRequest.MaxTickets;
+        _ = Directory.CreateDirectory(Path.Combine(_folder, "top", "0"));
+        _archive.Time.Advance(TimeSpan.FromMinutes(1));
+        for (ulong ino = First; ino < First + Count; ino++)
+            Write(ino, "top/0");
+        await _archive.ArchiveAsync();
+        _ = await RunAsync(Verb.Release);
+
+        var order = new List<ulong>();
+        await new VerbClient(Verb.Recall, _issue, ConnectAsync, (file, _, _) => order.Add(file.Ino), _ => { })
+            .RunAsync(Path.Combine(_folder, "top"), None);
+        Assert.That(order, Has.Count.EqualTo(Count + 2));
+        Assert.That(order[..2], Is.EquivalentTo([10UL, 11UL]));
+        Assert.That(await ListOfflineAsync(), Is.Empty);
+    }
+
+    [Test]
+    public async Task Recall_Detached_ContinuesAfterTheClientHasReturned()
+    {
+        _ = await RunAsync(Verb.Release);
+        var resume = new TaskCompletionSource();
+        _beforeWork = resume.Task.WaitAsync;
+        await new VerbClient(Verb.Recall, _issue, ConnectAsync, (_, _, _) => { }, _ => { }) { IsDetached = true }
+            .RunAsync(Path.Combine(_folder, "top"), None);
+        Assert.That(await ListOfflineAsync(), Is.EqualTo([10UL, 11UL]));
+        resume.SetResult();
+        await Task.WhenAll(_answers);
+        Assert.That(await ListOfflineAsync(), Is.Empty);
     }
 
     [Test]
@@ -168,6 +202,10 @@ internal sealed class VerbTests
     [TestCase("""{"Verb":0,"Tickets":["AAAA"]}""")]
     [TestCase("""{"Verb":9,"Tickets":["T"]}""")]
     [TestCase("""{"Verb":3,"Tickets":["T","T"],"ListsVersions":true}""")]
+    [TestCase("""{"Verb":1,"Tickets":["T"],"IsDetached":true}""")]
+    [TestCase("""{"Verb":8,"Tickets":["T"]}""")]
+    [TestCase("""{"Verb":7,"Tickets":["T"],"Query":{"Path":"a","Names":[[".."]]}}""")]
+    [TestCase("""{"Verb":7,"Tickets":["T"],"Query":{"Path":"a","Names":[["a"]]}}""")]
     public async Task Request_Malformed_IsRefused(string request)
     {
         await using var stream = await ConnectAsync(None);
@@ -297,6 +335,10 @@ internal sealed class VerbTests
                     Volume, excluded, request.ListsVersions ? new(archive.Store, SimulatedVolume.Fsid) : null),
             };
         }
+
+        public Task SearchAsync(
+            Verb verb, HistoryQuery query, UserScope user, IFileOutput output, CancellationToken cancellationToken) =>
+            throw new InvalidOperationException("A pipe does not tell who the user is.");
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }

@@ -70,7 +70,8 @@ internal sealed class StoreAccessTests
         try
         {
             var exception = await Assert.ThrowsAsync<StoreException>(ListAsync);
-            Assert.That(exception.Message, Does.Contain("is denied").And.Contain($"Give {Environment.UserName} "));
+            string advice = Environment.IsPrivilegedProcess ? "Give" : "It is closed to";
+            Assert.That(exception.Message, Does.Contain("is denied").And.Contain($"{advice} {Environment.UserName}"));
             Assert.That(exception.IsMissing, Is.False);
         }
         finally

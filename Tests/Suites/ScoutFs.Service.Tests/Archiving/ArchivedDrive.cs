@@ -161,7 +161,7 @@ internal sealed class ArchivedDrive : IAsyncDisposable
     /// <summary><c>restore</c>; returns the exit code.</summary>
     public Task<int> RestoreAsync(string path, string? to = null) => RestoreCommand.RunAsync(
         _session,
-        new RestoreCommand.Wanted([FullPathOf(path)], to is null ? null : FullPathOf(to)),
+        new RestoreRequest([FullPathOf(path)], to is null ? null : FullPathOf(to)),
         new FileOutput("restored", isJson: false),
         None);
 

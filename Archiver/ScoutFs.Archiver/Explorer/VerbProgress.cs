@@ -1,0 +1,96 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Text.RegularExpressions;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Files;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Platform.Text;
+
+namespace ScoutFs.Archiver.Explorer;
+
+/// <summary>Collects the next reply to a user. Thread-safe.</summary>
+/// <param name="report">Writes to the archiver's log, never to the user.</param>
+internal sealed partial class VerbProgress(MoverReport report) : IFileOutput
+{
+    private readonly Lock _mutex = new();
+
+    // Guarded by _mutex.
+    private List<VerbReply.Entry> _files = [];
+    private List<string> _notes = [];
+    private TaskCompletionSource _due = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <inheritdoc/>
+    public MoverReport Report => report;
+
+    /// <inheritdoc/>
+    public string? Phase { get; set; }
+
+    /// <inheritdoc/>
+    public long FailedCount { get; private set; }
+
+    /// <summary>The user has been released from waiting, and gets no further results.</summary>
+    public bool IsDetached { get; private set; }
+
+    /// <summary>Completes when the user waits for the next reply.</summary>
+    public Task Due => _due.Task;
+
+    /// <inheritdoc/>
+    public void Add(NamedFile file, ulong size, FileResult result)
+    {
+        if (result.Message is { } message)
+            result = result with { Message = ForUsers(message) };
+        lock (_mutex)
+        {
+            FailedCount += result.Outcome == FileOutcome.Failed ? 1 : 0;
+            if (IsDetached)
+                return;
+            if (_files.Count > VerbRequest.MaxFiles)
+                throw new IOException("The results were not read fast enough. Write them to a file.");
+            _files.Add(new VerbReply.Entry(file.Ino, size, result) { Path = NameText.Readable(file.Path) });
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Note(string message)
+    {
+        lock (_mutex)
+            _notes.Add(NameText.Readable(message));
+    }
+
+    /// <summary>Makes a reply due that asks for more tickets or, if the request is detached, is the last.</summary>
+    public void Acknowledge(bool isDetached)
+    {
+        lock (_mutex)
+        {
+            IsDetached = isDetached;
+            _ = _due.TrySetResult();
+        }
+    }
+
+    /// <summary>Returns all that was collected since the previous call.</summary>
+    public VerbReply Take(bool isLast, string? error)
+    {
+        long bytes = report.BytesRecalled.Value;
+        lock (_mutex)
+        {
+            string? phase = Phase ?? (bytes > 0 ? $"{ByteText.Of(bytes)} transferred" : null);
+            var reply = new VerbReply(_files, phase, isLast || IsDetached, error)
+            {
+                WantsMore = _due.Task.IsCompleted && !IsDetached,
+                Notes = _notes,
+            };
+            (_files, _notes, _due) = ([], [], new(TaskCreationOptions.RunContinuationsAsynchronously));
+            return reply;
+        }
+    }
+
+    // The pinned directory may be that of a hard link which the user cannot see. Users cannot run "archive".
+    private static string ForUsers(string message) => NameText.Readable(PinnedDirectory()
+        .Replace(message, "A directory above it is pinned.")
+        .Replace(FileReleasing.ArchiveFirst, "Try again when the archiver has copied it.", StringComparison.Ordinal));
+
+    [GeneratedRegex(@"The directory /.* is pinned\.", RegexOptions.Singleline)]
+    private static partial Regex PinnedDirectory();
+}

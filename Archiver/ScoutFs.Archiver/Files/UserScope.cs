@@ -1,0 +1,38 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Files;
+
+/// <summary>What an ordinary user may learn from the catalogue and restore: its own inodes, below directories to which
+/// it has proved access. No path is resolved on its behalf.</summary>
+/// <param name="Uid">The user.</param>
+/// <param name="Sources">Ways to the one path that it has asked for. The first that has a history counts.</param>
+/// <param name="Target">Where it may restore. No name: into that very directory.</param>
+internal sealed record UserScope(uint Uid, IReadOnlyList<UserScope.Way> Sources, UserScope.Way? Target = null)
+{
+    private const uint SetUser = 0x800;
+    private const uint SetGroup = 0x400;
+
+    /// <summary>The records of an inode that the user sees. It sees none of one that was given away.</summary>
+    public IReadOnlyList<InodeRecord> Filter(IReadOnlyList<InodeRecord> records) =>
+        Sources.Any(way => way.Names.Count == 0 && way.Directory == records[0].Ino) ? records
+        : records.LastOrDefault(record => !record.IsGone)?.Uid != Uid ? []
+        : [.. records.Where(record => record.IsGone || record.Uid == Uid)];
+
+    /// <summary>A record without what only root could give to a file.</summary>
+    public static InodeRecord Strip(InodeRecord record) => record with
+    {
+        Mode = record.Mode & ~(record.ToState().IsDirectory ? SetUser : SetUser | SetGroup),
+        IsRetained = false,
+        Xattrs = record.Xattrs?.Where(xattr => xattr.Key.StartsWith("user.", StringComparison.Ordinal)
+            || xattr.Key is "system.posix_acl_access" or "system.posix_acl_default" or "security.NTACL").ToDictionary(),
+    };
+
+    /// <summary>A path that begins at an inode.</summary>
+    /// <param name="Directory">The inode.</param>
+    /// <param name="Names">The names below it, which need not exist.</param>
+    internal sealed record Way(ulong Directory, IReadOnlyList<string> Names);
+}
