@@ -16,9 +16,6 @@ public abstract class TapeCmdlet : ArchiverCmdlet
     /// <summary>What -WhatIf calls the store.</summary>
     internal string StoreTarget => Store ?? "tape store";
 
-    /// <summary>An option without a value; nothing if it is off.</summary>
-    internal static string[] Flag(string name, bool isSet) => isSet ? [name] : [];
-
     /// <summary>Runs a subcommand, and returns the objects that it prints.</summary>
     internal IEnumerable<Json> RunTape(string command, params string[] arguments) =>
         RunArchiver($"tape {command}", [.. Option("--store", Store), .. arguments]);

@@ -2114,6 +2114,82 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Get-ScoutFsArchiveState</command:name>
+      <maml:description>
+        <maml:para>Lists whether files are online, archived and pinned.</maml:para>
+      </maml:description>
+      <command:verb>Get</command:verb>
+      <command:noun>ScoutFsArchiveState</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Lists whether files are online, archived and pinned.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Get-ScoutFsArchiveState</maml:name>
+        <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
+          <maml:name>LiteralPath</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Get-ScoutFsArchiveState</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="true (ByValue)" aliases="none" globbing="true">
+          <maml:name>Path</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
+        <maml:name>LiteralPath</maml:name>
+        <maml:description>
+          <maml:para>Files or directories exactly as written, such as those from Get-ChildItem.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="true" position="0" pipelineInput="true (ByValue)" aliases="none" globbing="true">
+        <maml:name>Path</maml:name>
+        <maml:description>
+          <maml:para>Files of the archived volume, with wildcards. A directory stands for all files below it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Archiver.ArchiveState</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: The offline files of a tree</maml:title>
+        <dev:code>Get-ScoutFsArchiveState S:\ -Configuration T:\archiver.json | Where-Object State -ne online</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Get-ScoutFsArchiverStatus</command:name>
       <maml:description>
         <maml:para>Shows how full the volume is, which archivers run, and what is left to archive.</maml:para>
@@ -2550,6 +2626,9 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Get-ScoutFsFileVersion</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Deleted</maml:name>
+        </command:parameter>
         <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="FullName" globbing="false">
           <maml:name>LiteralPath</maml:name>
           <command:parameterValue required="true">String</command:parameterValue>
@@ -2571,6 +2650,12 @@
           <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Deleted</maml:name>
+        <maml:description>
+          <maml:para>List only the versions of deleted files.</maml:para>
+        </maml:description>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>FromFsid</maml:name>
@@ -2597,7 +2682,7 @@
     <command:examples>
       <command:example>
         <maml:title>Example 1: Deleted files that can still be restored</maml:title>
-        <dev:code>Get-ScoutFsFileVersion S:\ -Configuration T:\archiver.json | Where-Object State -eq deleted</dev:code>
+        <dev:code>Get-ScoutFsFileVersion S:\ -Configuration T:\archiver.json -Deleted</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
@@ -4696,6 +4781,9 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Invoke-ScoutFsArchiverRecall</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>NoWait</maml:name>
+        </command:parameter>
         <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
           <maml:name>LiteralPath</maml:name>
           <command:parameterValue required="true">String[]</command:parameterValue>
@@ -4713,6 +4801,9 @@
       </command:syntaxItem>
       <command:syntaxItem>
         <maml:name>Invoke-ScoutFsArchiverRecall</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>NoWait</maml:name>
+        </command:parameter>
         <command:parameter required="true" position="0" pipelineInput="true (ByValue)" aliases="none" globbing="true">
           <maml:name>Path</maml:name>
           <command:parameterValue required="true">String[]</command:parameterValue>
@@ -4749,6 +4840,12 @@
           <maml:para>Files or directories exactly as written, such as those from Get-ChildItem.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>NoWait</maml:name>
+        <maml:description>
+          <maml:para>Leave the work to the running archiver, and return immediately.</maml:para>
+        </maml:description>
       </command:parameter>
       <command:parameter required="true" position="0" pipelineInput="true (ByValue)" aliases="none" globbing="true">
         <maml:name>Path</maml:name>
@@ -7488,6 +7585,18 @@
           <maml:name>At</maml:name>
           <command:parameterValue required="true">DateTime</command:parameterValue>
         </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>All</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Missing</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Offline</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>DryRun</maml:name>
+        </command:parameter>
         <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="FullName" globbing="false">
           <maml:name>LiteralPath</maml:name>
           <command:parameterValue required="true">String</command:parameterValue>
@@ -7509,6 +7618,12 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>All</maml:name>
+        <maml:description>
+          <maml:para>Also restore what was deleted from a directory earlier.</maml:para>
+        </maml:description>
+      </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>At</maml:name>
         <maml:description>
@@ -7532,9 +7647,15 @@
       <command:parameter required="false" position="1" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Destination</maml:name>
         <maml:description>
-          <maml:para>The new path, on the volume. It must not exist. Default: the old path.</maml:para>
+          <maml:para>The new path, on the volume. It must not exist, except with -Missing. Default: the old path.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>DryRun</maml:name>
+        <maml:description>
+          <maml:para>Only list each file that would be restored.</maml:para>
+        </maml:description>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>FromFsid</maml:name>
@@ -7549,6 +7670,18 @@
           <maml:para>A path that a file or directory has or had, without wildcards.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Missing</maml:name>
+        <maml:description>
+          <maml:para>Restore only what an existing directory lacks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Offline</maml:name>
+        <maml:description>
+          <maml:para>Leave the data offline until it is read.</maml:para>
+        </maml:description>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Version</maml:name>

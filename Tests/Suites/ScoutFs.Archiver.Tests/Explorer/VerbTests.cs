@@ -154,20 +154,20 @@ internal sealed class VerbTests
     [Test]
     public async Task Recall_OfManyMessages_FollowsTheOrderOfTheStore()
     {
-        // The walk meets these first, and their copies are in a later container than those of 10 and 11.
         const ulong First = 100, Count = 5 * VerbRequest.MaxTickets;
         _ = Directory.CreateDirectory(Path.Combine(_folder, "top", "0"));
-        _archive.Time.Advance(TimeSpan.FromMinutes(1));
         for (ulong ino = First; ino < First + Count; ino++)
             Write(ino, "top/0");
         await _archive.ArchiveAsync();
         _ = await RunAsync(Verb.Release);
+        var keys = (await _archive.Volume.DescribeAsync([.. _archive.Volume.Inodes], None))
+            .ToDictionary(file => file.Inode.Ino, file => OfflineCopy.Of(file)?.Key);
 
         var order = new List<ulong>();
         await new VerbClient(Verb.Recall, _issue, ConnectAsync, (file, _, _) => order.Add(file.Ino), _ => { })
             .RunAsync(Path.Combine(_folder, "top"), None);
         Assert.That(order, Has.Count.EqualTo(Count + 2));
-        Assert.That(order[..2], Is.EquivalentTo([10UL, 11UL]));
+        Assert.That(order.Select(ino => keys[ino]), Is.Ordered.Using((IComparer<string>)StringComparer.Ordinal));
         Assert.That(await ListOfflineAsync(), Is.Empty);
     }
 
