@@ -129,8 +129,9 @@ internal sealed partial class SelfServiceTests
             var writable = await ListAsync(user, "-type d -writable -executable");
             var known = NamesIn(await RunAsync(user, "ls -R 2>&1 || true"))
                 .Union(owners.Where(entry => entry.Value == user).Select(entry => Path.GetFileName(entry.Key)));
-            string said = await RunAsync(
-                user, "set +e; archiver versions --deleted . 2>&1; archiver restore --missing --offline . 2>&1 || true");
+            string said = await RunAsync(user, """
+                archiver versions --deleted . 2>&1 || true; archiver restore --missing --offline . 2>&1 || true
+                """);
             Assert.That(NamesIn(said), Is.SubsetOf(known), said);
             var restored = (await ListAsync(Root, "")).Except(present).ToList();
             Assert.That(restored, Is.SubsetOf(await ListAsync(Root, $"-uid {user}")), said);
