@@ -97,7 +97,12 @@ internal sealed partial class SelfServiceTests
             string needs = verb is "recall" or "state" or "versions" ? "" : $"\\( -writable -o -uid {user} \\)";
             var allowed = await ListAsync(user, $"-type f -readable {needs}");
             string said = await RunAsync(user, $"archiver {verb} --json . 2>&1 || true");
-            Assert.That(NamesIn(said), Is.SubsetOf(NamesIn(await RunAsync(user, "ls -R 2>&1 || true"))), said);
+            var unseen = NamesIn(said).Except(NamesIn(await RunAsync(user, "ls -R 2>&1 || true")));
+
+            // The history also has a user's own files in its own directories, whose modes it could change.
+            var own = owners.Keys.Where(path => verb == "versions" && owners.All(
+                one => one.Value == user || !$"{path}/".StartsWith($"{one.Key}/", StringComparison.Ordinal)));
+            Assert.That(unseen, Is.SubsetOf(own.Select(Path.GetFileName)), $"{verb} by {user}: {said}");
             var after = await ReadStatesAsync();
             foreach (var (path, (state, isPinned)) in before)
             {
