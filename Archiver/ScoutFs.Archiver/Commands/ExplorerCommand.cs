@@ -58,7 +58,7 @@ internal static class ExplorerCommand
             verb switch { Verb.Recall => "recalled", Verb.Release => "released", _ => "pinned" }, isJson: false);
         VerbClient MakeClient(Action<NamedFile, ulong, FileResult> report) => new(
             verb,
-            file => address.Issue(file, verb),
+            file => address.Issue(file, FileTicket.RightsFor(verb)),
             address.ConnectAsync,
             report,
             phase => output.Phase = phase);

@@ -20,14 +20,18 @@ internal static class FileTicket
     /// <summary>FILE_WRITE_ATTRIBUTES, which "attrib +P" needs too. Read-only files can be opened with it.</summary>
     public const uint WriteAttributes = 0x100;
 
-    /// <summary>FILE_ADD_FILE: of a directory, the right to create entries.</summary>
-    public const uint AddFile = 0x2;
+    /// <summary>FILE_ADD_FILE and FILE_ADD_SUBDIRECTORY.</summary>
+    public const uint AddEntries = 0x6;
 
     /// <summary>FILE_TRAVERSE: of a directory, the right to search it.</summary>
     public const uint Traverse = 0x20;
 
+    /// <summary>The UID and GID of every account that has none of its own.</summary>
+    public const uint Nobody = 65534;
+
     private const uint IssueCode = 0xa5c00000 + (4 * 0x80c);
     private const uint CheckCode = 0xa5c00000 + (4 * 0x80d);
+    private const uint MapCode = 0xa5c00000 + (4 * 0x80e);
     private const int CountBytes = sizeof(ulong);
     private const uint ShareAll = 7;
     private const uint OpenExisting = 3;
@@ -37,8 +41,12 @@ internal static class FileTicket
     private const int ErrorFileOffline = 4350;
 
     /// <summary>The rights that a verb needs.</summary>
-    public static uint RightsFor(Verb verb) =>
-        verb is Verb.Release or Verb.Pin or Verb.Unpin or Verb.ReleaseUnpinned ? ReadData | WriteAttributes : ReadData;
+    public static uint RightsFor(Verb verb) => ReadData | verb switch
+    {
+        Verb.Release or Verb.Pin or Verb.Unpin or Verb.ReleaseUnpinned => WriteAttributes,
+        Verb.History or Verb.Restore => Traverse,
+        _ => 0,
+    };
 
     /// <summary>The inode number in a ticket.</summary>
     public static ulong InoOf(byte[] ticket) => BinaryPrimitives.ReadUInt64LittleEndian(ticket);
@@ -55,14 +63,16 @@ internal static class FileTicket
         return ticket;
     }
 
-    /// <summary>Opens a file or directory for a verb, and gets its ticket.</summary>
+    /// <summary>Opens a file or directory with some rights, and gets its ticket.</summary>
     /// <exception cref="IOException">It cannot be opened, or is not on a scoutfs volume.</exception>
-    public static byte[] Issue(string path, Verb verb)
+    public static byte[] Issue(string path, uint rights)
     {
-        using var file = Open(path, RightsFor(verb));
+        using var file = Open(path, rights);
         if (file.IsInvalid)
         {
-            string more = RightsFor(verb) == ReadData ? "" : " and to write its attributes";
+            string more = (rights & WriteAttributes) != 0 ? " and to write its attributes"
+                : (rights & AddEntries) != 0 ? " and to create files and folders in it"
+                : "";
             throw new IOException(Marshal.GetLastPInvokeError() switch
             {
                 ErrorAccessDenied => $"Access is denied. You need permission to read it{more}.",
@@ -81,13 +91,26 @@ internal static class FileTicket
     /// <exception cref="IOException">The mount point cannot be opened.</exception>
     public static bool[] Check(string mountPoint, byte[][] tickets)
     {
-        // Closed again at once: an open handle would keep the volume in use.
-        using var root = Open(mountPoint + '\\', access: 0);
-        if (root.IsInvalid)
-            throw new IOException($"The archiver cannot open {mountPoint}: {Marshal.GetLastPInvokeErrorMessage()}");
+        using var root = OpenRoot(mountPoint);
         byte[] output = new byte[CountBytes];
         return Array.ConvertAll(tickets, ticket => Kernel32.DeviceIoControl(root, CheckCode, ticket, output, out _));
     }
+
+    /// <summary>Asks a mount for the IDs that belong to each SID alone, or else <see cref="Nobody"/>.</summary>
+    /// <exception cref="IOException">The mount point cannot be opened.</exception>
+    public static (uint Uid, uint Gid)[] MapSids(string mountPoint, byte[][] sids)
+    {
+        using var root = OpenRoot(mountPoint);
+        byte[] output = new byte[CountBytes];
+        return Array.ConvertAll(sids, sid => Kernel32.DeviceIoControl(root, MapCode, sid, output, out _)
+            ? (BitConverter.ToUInt32(output), BitConverter.ToUInt32(output, sizeof(uint)))
+            : (Nobody, Nobody));
+    }
+
+    // The caller closes it at once: an open handle would keep the volume in use.
+    private static SafeFileHandle OpenRoot(string mountPoint) => Open(mountPoint + '\\', 0) is { IsInvalid: false } root
+        ? root
+        : throw new IOException($"The archiver cannot open {mountPoint}: {Marshal.GetLastPInvokeErrorMessage()}");
 
     // The prefix allows long paths.
     private static SafeFileHandle Open(string path, uint access) => Kernel32.CreateFile(

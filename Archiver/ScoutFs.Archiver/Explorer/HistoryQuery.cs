@@ -10,6 +10,7 @@ namespace ScoutFs.Archiver.Explorer;
 internal sealed record HistoryQuery(string Path, IReadOnlyList<IReadOnlyList<string>> Names)
 {
     private const int MaxWays = 3;
+    private const int MaxPathChars = 4096;
 
     /// <summary>The options of a restore.</summary>
     public RestoreRequest? Restore { get; init; }
@@ -21,7 +22,7 @@ internal sealed record HistoryQuery(string Path, IReadOnlyList<IReadOnlyList<str
     public bool IsQuiet { get; init; }
 
     /// <summary>Whether it is well-formed.</summary>
-    public bool IsValid(int ticketCount, bool isRestore) => Path is not null
+    public bool IsValid(int ticketCount, bool isRestore) => Path?.Length <= MaxPathChars
         && ticketCount <= MaxWays && Names?.Count == ticketCount
         && Names.All(names => names?.All(IsName) == true)
         && (!isRestore || (ticketCount > 1 && Restore is { From: null }

@@ -1,4 +1,5 @@
 using System;
+using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Files;
@@ -19,6 +20,9 @@ internal interface IVerbTarget : IAsyncDisposable
 
     /// <summary>Whether the mount has issued each ticket.</summary>
     bool[] Check(byte[][] tickets);
+
+    /// <summary>The IDs of a pipe's user, followed by those of its groups.</summary>
+    (uint Uid, uint Gid)[] Identify(Stream client);
 
     /// <summary>Creates the operation of a request.</summary>
     Task<IFileOperation> MakeOperationAsync(

@@ -18,6 +18,7 @@ internal sealed class PeerStream(Socket socket, string mountPoint) : NetworkStre
     private const int PathOnly = 0x200000;
     private const int TypeMask = 0xf000;
     private const int DirectoryType = 0x4000;
+    private const int Sticky = 0x200;
 
     // AT_STATX_DONT_SYNC: a file may be of a user's own FUSE filesystem, which need not answer.
     private const int DontSync = 0x4000;
@@ -32,6 +33,9 @@ internal sealed class PeerStream(Socket socket, string mountPoint) : NetworkStre
 
     /// <summary>The user.</summary>
     public uint Uid => _peer.Uid;
+
+    /// <summary>Its groups, beginning with the primary one.</summary>
+    public IReadOnlyList<uint> Groups => _peer.Groups;
 
     /// <inheritdoc/>
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
@@ -104,15 +108,16 @@ internal sealed class PeerStream(Socket socket, string mountPoint) : NetworkStre
             return false;
 
         // Neither O_PATH nor O_WRONLY needs the permission to read. Like utimensat(2), a pin or a release needs the
-        // owner or the permission to write.
+        // owner or the permission to write. Like an xattr, that of a sticky directory needs the owner.
         bool isReadable = (Libc.ControlFile(file, GetFlags, 0) & (PathOnly | ExportNative.OpenWriteOnly)) == 0;
-        bool isWritable = SocketPeer.HasAccess(file, SocketPeer.WriteAccess);
+        bool isWritable = (status.Mode & (TypeMask | Sticky)) != (DirectoryType | Sticky)
+            && SocketPeer.HasAccess(file, SocketPeer.WriteAccess);
         bool isSearchable = (status.Mode & TypeMask) == DirectoryType && SocketPeer.HasAccess(file, Libc.ExecuteAccess);
         bool mayCreate = isSearchable && SocketPeer.HasAccess(file, SocketPeer.WriteAccess | Libc.ExecuteAccess);
         _rights[status.Ino] = (isReadable ? FileTicket.ReadData : 0)
             | (isWritable || status.Uid == Uid ? FileTicket.WriteAttributes : 0)
             | (isSearchable ? FileTicket.Traverse : 0)
-            | (mayCreate ? FileTicket.AddFile : 0);
+            | (mayCreate ? FileTicket.AddEntries : 0);
         return true;
     }
 }

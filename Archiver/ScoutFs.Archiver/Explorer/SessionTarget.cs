@@ -1,3 +1,6 @@
+using System;
+using System.IO;
+using System.IO.Pipes;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Files;
@@ -24,6 +27,11 @@ internal sealed class SessionTarget(ArchiverSession session) : IVerbTarget
     public bool[] Check(byte[][] tickets) => FileTicket.Check(session.Volume.MountPoint, tickets);
 
     /// <inheritdoc/>
+    public (uint Uid, uint Gid)[] Identify(Stream client) => OperatingSystem.IsWindows()
+        ? FileTicket.MapSids(session.Volume.MountPoint, PipeUser.ListSids((NamedPipeServerStream)client))
+        : throw new PlatformNotSupportedException();
+
+    /// <inheritdoc/>
     public async Task<IFileOperation> MakeOperationAsync(
         VerbRequest request, MoverReport report, CancellationToken cancellationToken) => request.Verb switch
         {
@@ -46,6 +54,7 @@ internal sealed class SessionTarget(ArchiverSession session) : IVerbTarget
     public async Task SearchAsync(
         Verb verb, HistoryQuery query, UserScope user, IFileOutput output, CancellationToken cancellationToken)
     {
+        user = user.ToStored((await Volume.GetNamesAsync(cancellationToken)).Local);
         if (verb == Verb.Restore)
         {
             var wanted = query.Restore! with { Paths = [query.Path] };

@@ -2,12 +2,13 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using System.Security.AccessControl;
+using System.Security.Principal;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.AdminApi;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Sessions;
-using ScoutFs.Hosting;
 using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Archiver.Explorer;
@@ -33,12 +34,6 @@ internal sealed class UserRequests(IFileOutput output)
     /// <summary>Lists the versions of the user's own files, and of the existing files that it may read.</summary>
     public async Task ListVersionsAsync(string[] paths, bool onlyDeleted, bool isQuiet, CancellationToken end)
     {
-        if (OperatingSystem.IsWindows())
-        {
-            await (onlyDeleted ? throw OnlyOnLinux() : RunAsync(Verb.Versions, paths, end));
-            return;
-        }
-
         // An existing file that has no history of the user's own is no failure.
         var existing = paths.Where(Path.Exists).ToHashSet();
         foreach (string path in paths)
@@ -54,8 +49,6 @@ internal sealed class UserRequests(IFileOutput output)
     /// <summary>Restores the user's own files.</summary>
     public async Task RestoreAsync(RestoreRequest wanted, CancellationToken cancellationToken)
     {
-        if (OperatingSystem.IsWindows())
-            throw OnlyOnLinux();
         foreach (string path in wanted.Paths)
         {
             var query = new HistoryQuery(path, []) { Restore = wanted with { Paths = [] } };
@@ -68,11 +61,44 @@ internal sealed class UserRequests(IFileOutput output)
         }
     }
 
-    private static NodeException OnlyOnLinux() =>
-        new("On Windows, only an administrator can list or restore deleted files. Ask one, or use a Linux node.");
+    private static bool IsOpen(string directory)
+    {
+        if (!OperatingSystem.IsWindows())
+            return Directory.Exists(directory) && Libc.Access(directory, ReadAndSearch) == 0;
+        try
+        {
+            _ = FileTicket.Issue(directory, FileTicket.RightsFor(Verb.History));
+            return Directory.Exists(directory);
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
 
-    private static bool IsOpen(string directory) =>
-        Directory.Exists(directory) && Libc.Access(directory, ReadAndSearch) == 0;
+    // Whether a directory belongs to this user, and is on the mount of its parent.
+    private static bool IsOwn(string directory, string parent)
+    {
+        if (new DirectoryInfo(directory).LinkTarget is not null)
+            return false;
+        if (!OperatingSystem.IsWindows())
+        {
+            return UserTree.TryStat(directory, ExportNative.AtNoFollow, out var own)
+                && UserTree.TryStat(parent, 0, out var above)
+                && own.Uid == Libc.EffectiveUser() && (own.FsMajor, own.FsMinor) == (above.FsMajor, above.FsMinor);
+        }
+
+        try
+        {
+            using var user = WindowsIdentity.GetCurrent();
+            var security = new DirectoryInfo(directory).GetAccessControl(AccessControlSections.Owner);
+            return security.GetOwner(typeof(SecurityIdentifier)) == user.User;
+        }
+        catch (UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
 
     // From the nearest directory, and before that from above the user's own ones: those may have been restored or
     // created again, and the history is then that of the former ones.
@@ -85,10 +111,7 @@ internal sealed class UserRequests(IFileOutput output)
             nearest = Way.Above(nearest);
         var outer = nearest;
         while (Way.Above(outer) is var above && above != outer && IsOpen(above.Directory)
-            && UserTree.TryStat(outer.Directory, ExportNative.AtNoFollow, out var own)
-            && UserTree.TryStat(above.Directory, 0, out var parent)
-            && own.Uid == Libc.EffectiveUser() && new DirectoryInfo(outer.Directory).LinkTarget is null
-            && (own.FsMajor, own.FsMinor) == (parent.FsMajor, parent.FsMinor))
+            && IsOwn(outer.Directory, above.Directory))
             outer = above;
         return outer == nearest ? [nearest] : [outer, nearest];
     }
@@ -102,9 +125,10 @@ internal sealed class UserRequests(IFileOutput output)
         var tickets = new List<byte[]>();
         foreach (string directory in ways.Select(way => way.Directory))
         {
+            uint more = target is not null && tickets.Count == ways.Count - 1 ? FileTicket.AddEntries : 0;
             try
             {
-                tickets.Add(address.Issue(directory, verb));
+                tickets.Add(address.Issue(directory, FileTicket.RightsFor(verb) | more));
             }
             catch (IOException exception)
             {
@@ -119,18 +143,23 @@ internal sealed class UserRequests(IFileOutput output)
 
         void Report(NamedFile file, ulong size, FileResult result)
         {
-            bool isEmpty = result.Message == HistorySearch.NotOfUser;
+            bool isEmpty = result.Message == HistorySearch.NotOfUser
+                || (isOptional && result.Message == VerbService.Unmapped);
             if (!(isEmpty && verb == Verb.History && Path.Exists(query.Path)))
                 output.Add(file, size, result);
         }
     }
 
-    private VerbClient ClientOf(Verb verb, VerbAddress address, Action<NamedFile, ulong, FileResult> report) =>
-        new(verb, path => address.Issue(path, verb), address.ConnectAsync, report, phase => output.Phase = phase)
-        {
-            IsDetached = IsDetached,
-            Note = output.Note,
-        };
+    private VerbClient ClientOf(Verb verb, VerbAddress address, Action<NamedFile, ulong, FileResult> report) => new(
+        verb,
+        path => address.Issue(path, FileTicket.RightsFor(verb)),
+        address.ConnectAsync,
+        report,
+        phase => output.Phase = phase)
+    {
+        IsDetached = IsDetached,
+        Note = output.Note,
+    };
 
     private List<IGrouping<string, string>> GroupByMount(IEnumerable<string> paths)
     {

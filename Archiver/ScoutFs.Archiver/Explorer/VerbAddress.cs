@@ -40,12 +40,12 @@ internal sealed class VerbAddress(string place, string shown) : IDisposable
     public static string NoArchiver(string path) =>
         $"No archiver is running for {path} on this host. Try again later, or tell your administrator.";
 
-    /// <summary>Opens a file or directory for a verb, and returns its ticket for the next message.</summary>
+    /// <summary>Opens a file or directory with some rights, and returns its ticket for the next message.</summary>
     /// <exception cref="IOException">It cannot be opened.</exception>
-    public byte[] Issue(string path, Verb verb)
+    public byte[] Issue(string path, uint rights)
     {
         if (OperatingSystem.IsWindows())
-            return FileTicket.Issue(Path.GetFullPath(path), verb);
+            return FileTicket.Issue(Path.GetFullPath(path), rights);
         var file = UserTree.Open(path);
         _files.Add(file);
         _ = Libc.GetStatus(file, [0], ImportNative.AtEmptyPath, ImportNative.BasicStatus, out var status);

@@ -14,11 +14,15 @@ namespace ScoutFs.Archiver.Explorer;
 /// <param name="report">Writes to the archiver's log, never to the user.</param>
 internal sealed partial class VerbProgress(MoverReport report) : IFileOutput
 {
+    private const int MaxChars = 8 << 20;
+
     private readonly Lock _mutex = new();
+    private readonly Signal _taken = new();
 
     // Guarded by _mutex.
     private List<VerbReply.Entry> _files = [];
     private List<string> _notes = [];
+    private long _chars;
     private TaskCompletionSource _due = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <inheritdoc/>
@@ -46,8 +50,7 @@ internal sealed partial class VerbProgress(MoverReport report) : IFileOutput
             FailedCount += result.Outcome == FileOutcome.Failed ? 1 : 0;
             if (IsDetached)
                 return;
-            if (_files.Count > VerbRequest.MaxFiles)
-                throw new IOException("The results were not read fast enough. Write them to a file.");
+            Reserve(file.Path.Length + (result.Message?.Length ?? 0));
             _files.Add(new VerbReply.Entry(file.Ino, size, result) { Path = NameText.Readable(file.Path) });
         }
     }
@@ -56,16 +59,21 @@ internal sealed partial class VerbProgress(MoverReport report) : IFileOutput
     public void Note(string message)
     {
         lock (_mutex)
+        {
+            Reserve(message.Length);
             _notes.Add(NameText.Readable(message));
+        }
     }
 
     /// <summary>Makes a reply due that asks for more tickets or, if the request is detached, is the last.</summary>
-    public void Acknowledge(bool isDetached)
+    /// <returns>Completes when all earlier replies have been sent.</returns>
+    public Task AcknowledgeAsync(bool isDetached)
     {
         lock (_mutex)
         {
             IsDetached = isDetached;
             _ = _due.TrySetResult();
+            return _taken.Next;
         }
     }
 
@@ -82,8 +90,16 @@ internal sealed partial class VerbProgress(MoverReport report) : IFileOutput
                 Notes = _notes,
             };
             (_files, _notes, _due) = ([], [], new(TaskCreationOptions.RunContinuationsAsynchronously));
+            _chars = 0;
+            _taken.Raise();
             return reply;
         }
+    }
+
+    private void Reserve(int chars)
+    {
+        if ((_chars += chars) > MaxChars || _files.Count > VerbRequest.MaxFiles)
+            throw new IOException("The results were not read fast enough. Write them to a file.");
     }
 
     // The pinned directory may be that of a hard link which the user cannot see. Users cannot run "archive".

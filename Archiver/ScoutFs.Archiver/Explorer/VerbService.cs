@@ -26,6 +26,10 @@ internal sealed class VerbService(
     /// <summary>How the result for a ticket with too few rights begins.</summary>
     public const string Denied = "Access is denied.";
 
+    /// <summary>The result for a Windows account whose files the catalogue cannot tell from those of others.</summary>
+    public const string Unmapped = "Your account has no user ID on this volume, so only an administrator can list or "
+        + "restore your deleted files.";
+
     private const string Elsewhere = "It is on another drive or filesystem, or the request took too long.";
     private const string Malformed =
         "The archiver does not understand the request. Both programs must have the same version.";
@@ -122,7 +126,7 @@ internal sealed class VerbService(
         await using var target = await open(cancellationToken);
         if (request.Query is { } query)
         {
-            if (Admit(request, peer, progress) is { } user)
+            if (Admit(request, target, client, progress) is { } user)
                 await QueueAsync(() => target.SearchAsync(request.Verb, query, user, progress, cancellationToken));
             return;
         }
@@ -136,7 +140,9 @@ internal sealed class VerbService(
             allowed.AddRange(Admit(part, target, peer, progress));
             if (!part.HasMore)
                 break;
-            progress.Acknowledge(isDetached: false);
+
+            // Otherwise a client that does not read could fill the memory with refusals.
+            await progress.AcknowledgeAsync(isDetached: false).WaitAsync(cancellationToken);
         }
 
         if (allowed.Count == 0)
@@ -149,7 +155,7 @@ internal sealed class VerbService(
         Task DetachAsync()
         {
             allowed.ForEach(ino => progress.Add(new NamedFile("", ino, IsOperand: true), 0, FileResult.Done));
-            progress.Acknowledge(isDetached: true);
+            _ = progress.AcknowledgeAsync(isDetached: true);
             return QueueAsync(WalkAsync);
         }
 
@@ -190,15 +196,18 @@ internal sealed class VerbService(
         _ => $"{request.Verb}".ToLowerInvariant(),
     };
 
+    // The rights of each ticket; null if it is not valid on this mount.
+    private static uint?[] Prove(VerbRequest part, IVerbTarget target, PeerStream? peer) =>
+        peer?.TakeRights(part.Tickets) ?? [.. part.Tickets.Zip(
+            target.Check([.. part.Tickets]),
+            (ticket, isGenuine) => isGenuine ? FileTicket.RightsOf(ticket) : (uint?)null)];
+
     // The inodes to which the tickets prove the rights for the verb.
     private static IEnumerable<ulong> Admit(
         VerbRequest part, IVerbTarget target, PeerStream? peer, VerbProgress progress)
     {
         uint needed = FileTicket.RightsFor(part.Verb);
-        var proven = peer?.TakeRights(part.Tickets) ?? part.Tickets.Zip(
-            target.Check([.. part.Tickets]),
-            (ticket, isGenuine) => isGenuine ? FileTicket.RightsOf(ticket) : (uint?)null);
-        foreach (var (ino, rights) in part.Tickets.Select(FileTicket.InoOf).Zip(proven))
+        foreach (var (ino, rights) in part.Tickets.Select(FileTicket.InoOf).Zip(Prove(part, target, peer)))
         {
             if ((rights & needed) == needed)
             {
@@ -213,23 +222,26 @@ internal sealed class VerbService(
         }
     }
 
-    // The same for the directories of a query. Only a socket tells who the user is.
-    private static UserScope? Admit(VerbRequest request, PeerStream? peer, VerbProgress progress)
+    // The same for the directories of a query.
+    private static UserScope? Admit(VerbRequest request, IVerbTarget target, Stream client, VerbProgress progress)
     {
-        const uint Search = FileTicket.ReadData | FileTicket.Traverse;
-        var query = request.Query!;
-        var rights = peer?.TakeRights(request.Tickets) ?? throw new IOException(Malformed);
+        var (query, peer, needed) = (request.Query!, client as PeerStream, FileTicket.RightsFor(request.Verb));
+        uint?[] rights = Prove(request, target, peer);
+        var ids = peer is null ? target.Identify(client) : [];
+        uint uid = peer?.Uid ?? ids[0].Uid;
+        var groups = peer?.Groups ?? [FileTicket.Nobody, .. ids.Skip(1).Select(one => one.Gid)];
         var ways = request.Tickets
             .Zip(query.Names, (ticket, names) => new UserScope.Way(FileTicket.InoOf(ticket), names))
             .ToList();
         bool isRestore = request.Verb == Verb.Restore;
         string? refusal = rights.Contains(null) ? Elsewhere
-            : rights.Any(one => (one & Search) != Search) ? $"{Denied} You need permission to search its directory."
-            : isRestore && (rights[^1] & FileTicket.AddFile) == 0
+            : peer is null && uid == FileTicket.Nobody ? Unmapped
+            : rights.Any(one => (one & needed) != needed) ? $"{Denied} You need permission to search its directory."
+            : isRestore && (rights[^1] & FileTicket.AddEntries) != FileTicket.AddEntries
                 ? $"{Denied} You need permission to write the directory. Choose another path with --to."
             : null;
         if (refusal is null)
-            return isRestore ? new UserScope(peer.Uid, ways[..^1], ways[^1]) : new UserScope(peer.Uid, ways);
+            return isRestore ? new UserScope(uid, groups, ways[..^1], ways[^1]) : new UserScope(uid, groups, ways);
         progress.Fail(query.Path, refusal);
         return null;
     }

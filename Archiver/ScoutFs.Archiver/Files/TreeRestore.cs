@@ -26,6 +26,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     private const uint BlockType = 0x6000;
     private const uint OwnerAccess = 0x1c0;
     private const uint OthersAccess = 0x3f;
+    private const uint GroupAccess = 0x38;
 
     private readonly CaseTwins _twins = new(volume);
     private readonly List<ulong> _marked = [];
@@ -40,7 +41,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     public bool IsDry { get; init; }
 
     /// <summary>The ordinary user for whom it works; null: an administrator.</summary>
-    public uint? User { get; init; }
+    public UserScope? User { get; init; }
 
     /// <summary>A missing name whose inode is still on the volume was renamed, and is not restored.</summary>
     public bool SkipsMoved { get; init; }
@@ -67,7 +68,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     {
         if (WhyNotRestore(record) is { } reason)
             throw new VolumeCallException(VolumeFault.Gone, reason);
-        ulong ino = IsDry ? 0 : await MakeFileAsync(User is null ? record : UserScope.Strip(record), places);
+        ulong ino = IsDry ? 0 : await MakeFileAsync(User?.Strip(record) ?? record, places);
         Created(new NamedFile(places[0].Path, ino, IsOperand: false), record);
         return ino;
     }
@@ -217,10 +218,22 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
             && RestoreMarker.IsBlank(inode.Mode, inode.Uid, inode.Size);
         if (isBlank || (isMarked && inode.Uid == 0 && (inode.Mode & OthersAccess) == 0))
             return await MakeDirectoryAsync(record, place with { IsResumed = true }, marker);
-        if (User is { } user && !place.IsWritable && (inode.Uid != user || (inode.Mode & OwnerAccess) != OwnerAccess))
+        if (User is not null && !place.IsWritable
+            && (inode.Uid != User.Uid || (inode.Mode & OwnerAccess) != OwnerAccess))
         {
             throw new VolumeCallException(
                 VolumeFault.Changed, "It is not a writable directory of yours. If you may write it, name it instead.");
+        }
+
+        // Whoever has created a directory with the name of a deleted one must not get to see that one's files.
+        uint kept = inode.Gid == record.Gid ? record.Mode : record.Mode & ((record.Mode << 3) | ~GroupAccess);
+        bool isWider = place.IsBesideOthers && (inode.Mode & ~kept & OthersAccess) != 0;
+        if (User is null && inode.Ino != record.Ino && (isWider || (inode.Uid != record.Uid && inode.Uid != 0)))
+        {
+            throw new VolumeCallException(
+                VolumeFault.Changed,
+                "A directory with another owner or wider permissions has this name. Rename it, or give it the former "
+                + $"owner {record.Uid}:{record.Gid} and mode {Convert.ToString(record.Mode & ~TypeMask, 8)}.");
         }
 
         if (isMarked)
@@ -255,12 +268,12 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
 
     private async Task<Made> MakeDirectoryAsync(InodeRecord record, Place place, RestoreMarker? marker)
     {
-        if (record.Uid != (User ?? record.Uid))
+        if (record.Uid != (User?.Uid ?? record.Uid))
             throw new VolumeCallException(VolumeFault.Changed, "It belonged to another user. Ask an administrator.");
 
         // The record may itself be of a partial tree.
         var xattrs = record.Xattrs?.Where(xattr => xattr.Key != RestoreMarker.Xattr).ToDictionary();
-        record = User is null ? record with { Xattrs = xattrs } : UserScope.Strip(record);
+        record = User?.Strip(record) ?? record with { Xattrs = xattrs };
         ulong ino = IsDry || place.Existing != 0 ? place.Existing : (await CreateAsync(record, place)).Ino;
         if (marker is not null && !IsDry)
         {

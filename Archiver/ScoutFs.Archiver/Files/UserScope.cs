@@ -9,12 +9,15 @@ namespace ScoutFs.Archiver.Files;
 /// <summary>What an ordinary user may learn from the catalogue and restore: its own inodes, below directories to which
 /// it has proved access. No path is resolved on its behalf.</summary>
 /// <param name="Uid">The user.</param>
+/// <param name="Groups">Its groups. The first replaces any other.</param>
 /// <param name="Sources">Ways to the one path that it has asked for. The first that has a history counts.</param>
 /// <param name="Target">Where it may restore. No name: into that very directory.</param>
-internal sealed record UserScope(uint Uid, IReadOnlyList<UserScope.Way> Sources, UserScope.Way? Target = null)
+internal sealed record UserScope(
+    uint Uid, IReadOnlyList<uint> Groups, IReadOnlyList<UserScope.Way> Sources, UserScope.Way? Target = null)
 {
     private const uint SetUser = 0x800;
     private const uint SetGroup = 0x400;
+    private const uint GroupAccess = 0x38;
 
     /// <summary>The records of an inode that the user sees. It sees none of one that was given away.</summary>
     public IReadOnlyList<InodeRecord> Filter(IReadOnlyList<InodeRecord> records) =>
@@ -22,14 +25,31 @@ internal sealed record UserScope(uint Uid, IReadOnlyList<UserScope.Way> Sources,
         : records.LastOrDefault(record => !record.IsGone)?.Uid != Uid ? []
         : [.. records.Where(record => record.IsGone || record.Uid == Uid)];
 
-    /// <summary>A record without what only root could give to a file.</summary>
-    public static InodeRecord Strip(InodeRecord record) => record with
+    /// <summary>A record without what only root, or a member of its group, could give to a file.</summary>
+    public InodeRecord Strip(InodeRecord record)
     {
-        Mode = record.Mode & ~(record.ToState().IsDirectory ? SetUser : SetUser | SetGroup),
-        IsRetained = false,
-        Xattrs = record.Xattrs?.Where(xattr => xattr.Key.StartsWith("user.", StringComparison.Ordinal)
-            || xattr.Key is "system.posix_acl_access" or "system.posix_acl_default" or "security.NTACL").ToDictionary(),
-    };
+        bool isMember = Groups.Contains(record.Gid);
+        uint dropped = !isMember ? SetGroup | GroupAccess : record.ToState().IsDirectory ? 0 : SetGroup;
+        return record with
+        {
+            Mode = record.Mode & ~(SetUser | dropped),
+            Gid = isMember ? record.Gid : Groups[0],
+            IsRetained = false,
+            Xattrs = record.Xattrs?.Where(xattr => xattr.Key.StartsWith("user.", StringComparison.Ordinal)
+                || (isMember && IsAcl(xattr.Key))).ToDictionary(),
+        };
+
+        static bool IsAcl(string name) =>
+            name is "system.posix_acl_access" or "system.posix_acl_default" or "security.NTACL";
+    }
+
+    /// <summary>The same with the names that a mount has shown as they are stored.</summary>
+    public UserScope ToStored(NameRules rules)
+    {
+        return this with { Sources = [.. Sources.Select(Convert)], Target = Target is null ? null : Convert(Target) };
+
+        Way Convert(Way way) => way with { Names = [.. way.Names.Select(rules.ToStored)] };
+    }
 
     /// <summary>A path that begins at an inode.</summary>
     /// <param name="Directory">The inode.</param>

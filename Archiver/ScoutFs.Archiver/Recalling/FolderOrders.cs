@@ -59,10 +59,13 @@ internal sealed class FolderOrders(IArchiveVolume volume, TimeProvider time)
             folders.Insert(0, at);
             if (at == InodeState.RootIno)
                 return new Place([.. folders], file.Inode.Ino, IsFolder: false);
-            if (!_parents.ContainsKey(at))
-                _parents[at] = await volume.PeekAsync([at], cancellationToken) is [{ Links: [var up, ..] }]
-                    ? up.Directory : 0;
-            at = _parents[at];
+            if (!_parents.TryGetValue(at, out ulong parent))
+            {
+                var found = await volume.PeekAsync([at], cancellationToken);
+                _parents[at] = parent = found is [{ Links: [var up, ..] }] ? up.Directory : 0;
+            }
+
+            at = parent;
         }
 
         return null;

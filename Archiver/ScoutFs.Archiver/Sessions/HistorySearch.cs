@@ -31,6 +31,9 @@ internal sealed class HistorySearch(IArchiveVolume volume, CatalogueScan catalog
     /// <summary>The periods that the catalogue has lost with a store.</summary>
     public IReadOnlyList<HistoryLoss> Losses { get; private init; } = [];
 
+    /// <summary>The way on which a user's last history was found.</summary>
+    public UserScope.Way? Source { get; private set; }
+
     /// <summary>The option that selects another volume's catalogue.</summary>
     public static Option<ulong?> FromOption() => new("--from")
     {
@@ -101,11 +104,19 @@ internal sealed class HistorySearch(IArchiveVolume volume, CatalogueScan catalog
 
     private async Task<PathHistory?> FindAsync(UserScope user, CancellationToken cancellationToken)
     {
-        foreach (var (directory, names) in user.Sources)
+        // The exact spelling comes first, because a Linux node may have created several.
+        var local = (await volume.GetNamesAsync(cancellationToken)).Local;
+        foreach (var rules in local.IgnoresCase ? [NameRules.Exact, local] : (NameRules[])[NameRules.Exact])
         {
-            var history = await PathHistory.FindAsync(Catalogue, directory, names, NameRules.Exact, cancellationToken);
-            if (history.Versions.Any())
+            foreach (var way in user.Sources)
+            {
+                var history =
+                    await PathHistory.FindAsync(Catalogue, way.Directory, way.Names, rules, cancellationToken);
+                if (!history.Versions.Any())
+                    continue;
+                Source = way;
                 return history;
+            }
         }
 
         return null;

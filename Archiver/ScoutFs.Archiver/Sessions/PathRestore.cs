@@ -200,9 +200,10 @@ internal sealed class PathRestore(
         var volume = session.Volume;
         if (User?.Target is var (directory, names))
         {
+            var rules = (await volume.GetNamesAsync(cancellationToken)).Local;
             ulong ino = names is [var name]
                 ? (await volume.ListDirectoryAsync(directory, cancellationToken)
-                    .FirstOrDefaultAsync(entry => entry.Name == name, cancellationToken)).Ino
+                    .FirstOrDefaultAsync(entry => rules.AreEqual(entry.Name, name), cancellationToken)).Ino
                 : directory;
             var found = ino == 0 ? null : await volume.FindInodeAsync(ino, cancellationToken);
             return names is [] ? (0, "", found) : (directory, names[0], found);
@@ -246,7 +247,7 @@ internal sealed class PathRestore(
         {
             IsResuming = isResuming,
             IsDry = wanted.IsDry,
-            User = User?.Uid,
+            User = User,
             SkipsMoved = search.IsOwn && wanted.At is null && wanted.Version is null,
             Created = NoteCreated,
             Kept = output.Add,
@@ -374,7 +375,7 @@ internal sealed class PathRestore(
         bool isNewestTree = wanted.At is null && wanted.Version is null && record.ToState().IsDirectory;
         var unarchived = await UnarchivedFiles.ReadAsync(session.Store, search.Catalogue.Number, cancellationToken);
         var rules = (await session.Volume.GetNamesAsync(cancellationToken)).Local;
-        if (User?.Sources[0] is var (directory, below))
+        if (search.Source is var (directory, below))
         {
             // The messages name the files of all users.
             string? above = await session.Volume.TryFindPathAsync(directory, cancellationToken);

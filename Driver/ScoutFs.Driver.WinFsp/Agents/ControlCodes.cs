@@ -61,6 +61,9 @@ internal enum ControlFunction
 
     /// <summary>Checks a ticket.</summary>
     CheckTicket = 0x80d,
+
+    /// <summary>Returns the UID and GID that belong to a SID alone.</summary>
+    MapSid = 0x80e,
 }
 
 /// <summary>Handles the DeviceIoControl calls of archive agents.</summary>
@@ -74,6 +77,7 @@ internal sealed class ControlCodes(
     DirtyPageClaims dirty,
     WinFspEvents events,
     HardLinks hardLinks,
+    CurrentIdMap ids,
     TimeProvider time)
 {
     private const uint DeviceType = 0xa5c0;
@@ -138,6 +142,12 @@ internal sealed class ControlCodes(
                     _tickets.Issue(file.Ino, file.Granted, answer.AsSpan(ByteCount..replyBytes)), answer[..replyBytes]);
             case ControlFunction.CheckTicket:
                 return Done(_tickets.Check(input.Span));
+            case ControlFunction.MapSid when Sid.Take(input.Span).IsEmpty:
+                return NtStatus.InvalidParameter;
+            case ControlFunction.MapSid:
+                var (uid, gid) = ids.Value.OwnIdsOf(Sid.Take(input.Span));
+                BinaryPrimitives.WriteUInt64LittleEndian(answer, uid | ((ulong)gid << 32));
+                return answer[..ByteCount];
             case ControlFunction.Stat:
                 request = ArchiveRequest.StatMore;
                 break;

@@ -87,7 +87,7 @@ internal sealed class WinFspOperations : IDisposable
         ReparsePoints = new ReparsePoints(
             fs, options, names, paths, metadata, _open, Stats, streamStore, planner, Security, binder);
         HardLinks = new HardLinks(fs, options, names, paths, _open, Events);
-        Controls = new ControlCodes(fs, _open, Sections, Dirty, Events, HardLinks, time);
+        Controls = new ControlCodes(fs, _open, Sections, Dirty, Events, HardLinks, ids, time);
         Sharing = new ShareClaims(fs, _open, time, Events);
         Closer = new FileCloser(
             fs, _open, Events, Stats, streamStore, Attributes, binder, Sharing, Mapped, Sections, Dirty);

@@ -87,6 +87,11 @@ internal sealed class IdMap
         return sid.SequenceEqual(Sid.LocalSystem) ? 0 : Compute(sid);
     }
 
+    /// <summary>Returns the UID and GID of a SID if they lead back to it; otherwise <see cref="Nobody"/>.</summary>
+    public (uint Uid, uint Gid) OwnIdsOf(ReadOnlySpan<byte> sid) => (
+        UserOf(sid) is { } uid && sid.SequenceEqual(SidOfUser(uid)) ? uid : Nobody,
+        GroupOf(sid) is { } gid && sid.SequenceEqual(SidOfGroup(gid)) ? gid : Nobody);
+
     /// <summary>Returns the IDs of an ACE's trustee: both if only Windows knows whether it is a user or a group,
     /// neither if it is unmapped.</summary>
     public (uint? Uid, uint? Gid) IdsOf(ReadOnlySpan<byte> sid)

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
@@ -40,6 +41,9 @@ public sealed unsafe class SocketPeer
 
     /// <summary>Its effective UID.</summary>
     public uint Uid { get; }
+
+    /// <summary>Its effective GID, followed by its supplementary groups.</summary>
+    public IReadOnlyList<uint> Groups => [_gid, .. _groups];
 
     /// <summary>Asks the kernel whether the calling thread has some access to an open file.</summary>
     /// <exception cref="IOException">The kernel lacks faccessat2(2).</exception>

@@ -34,6 +34,7 @@ internal sealed class VerbTests
     private SimulatedArchive _archive = null!;
     private VerbService _service = null!;
     private string _folder = null!;
+    private uint _uid;
     private Func<string, byte[]> _issue = null!;
     private Func<CancellationToken, Task> _beforeWork = null!;
 
@@ -121,6 +122,20 @@ internal sealed class VerbTests
         _issue = path => TicketOf(path, rights);
         _beforeWork = _ => throw new InvalidOperationException();
         Assert.That(await RunAsync(verb), Is.EqualTo(Both(FileResult.Failed("Access is denied."))));
+    }
+
+    [TestCase(1104U, 0x21U, 0x27U, "1104 in 65534 513")]
+    [TestCase(1104U, 0x01U, 0x27U, "permission to search")]
+    [TestCase(1104U, 0x21U, 0x23U, "permission to write")]
+    [TestCase(FileTicket.Nobody, 0x21U, 0x27U, "no user ID")]
+    public async Task Restore_ThroughAPipe_NeedsAnAccountAndTickets(uint uid, uint source, uint target, string said)
+    {
+        _uid = uid;
+        var results = new List<string?>();
+        var query = new HistoryQuery("x", [["x"], ["x"]]) { Restore = new RestoreRequest([], null) };
+        await new VerbClient(Verb.Restore, _issue, ConnectAsync, (_, _, one) => results.Add(one.Message), _ => { })
+            .RunAsync(query, [TicketOf("1", source), TicketOf("1", target)], None);
+        Assert.That(results, Has.One.Contain(said));
     }
 
     [Test]
@@ -317,6 +332,8 @@ internal sealed class VerbTests
 
         public bool[] Check(byte[][] tickets) => [.. tickets.Select(ticket => ticket[^1] == 1)];
 
+        public (uint Uid, uint Gid)[] Identify(Stream client) => [(test._uid, test._uid), (513, 513)];
+
         public async Task<IFileOperation> MakeOperationAsync(
             VerbRequest request, MoverReport report, CancellationToken cancellationToken)
         {
@@ -337,8 +354,11 @@ internal sealed class VerbTests
         }
 
         public Task SearchAsync(
-            Verb verb, HistoryQuery query, UserScope user, IFileOutput output, CancellationToken cancellationToken) =>
-            throw new InvalidOperationException("A pipe does not tell who the user is.");
+            Verb verb, HistoryQuery query, UserScope user, IFileOutput output, CancellationToken cancellationToken)
+        {
+            output.Fail(query.Path, $"{user.Uid} in {string.Join(' ', user.Groups)}");
+            return Task.CompletedTask;
+        }
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }

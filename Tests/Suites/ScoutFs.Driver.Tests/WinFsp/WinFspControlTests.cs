@@ -198,6 +198,22 @@ internal sealed class WinFspControlTests : WinFspFixture
         await CloseAsync(file);
     }
 
+    [TestCase("S-1-22-1-1000", 1000U, IdMap.Nobody)]
+    [TestCase("S-1-22-2-1000", IdMap.Nobody, 1000U)]
+    [TestCase("S-1-5-4", IdMap.Nobody, IdMap.Nobody)]
+    [TestCase("S-1-5-21-1-2-3-1001", IdMap.Nobody, IdMap.Nobody)]
+    public async Task MapSid_Always_GivesOnlyIdsThatLeadBack(string text, uint uid, uint gid)
+    {
+        _ = await MakeFileAsync("f", Random(1));
+        var file = await OpenAsync(@"\f", AccessRights.ReadData);
+        var (code, sid) = (CodeOf(ControlFunction.MapSid), Sid.Parse(text));
+        var (_, answer) = await Windows.Controls.ControlAsync(file, code, sid, ByteCount, None);
+        Assert.That((BitConverter.ToUInt32(answer), BitConverter.ToUInt32(answer, 4)), Is.EqualTo((uid, gid)));
+        var cut = await Windows.Controls.ControlAsync(file, code, sid.AsMemory(..^1), ByteCount, None);
+        Assert.That(cut.Status, Is.EqualTo(NtStatus.InvalidParameter));
+        await CloseAsync(file);
+    }
+
     private async Task<byte[]> CallAsync(OpenFile file, ControlFunction function, ulong[] input)
     {
         var (status, answer) = await CallWindowsAsync(file, function, input);

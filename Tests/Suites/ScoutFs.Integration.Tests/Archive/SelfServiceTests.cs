@@ -221,6 +221,31 @@ internal sealed partial class SelfServiceTests
     }
 
     [Test]
+    public async Task Restore_Always_GivesNobodyMoreThanItHad()
+    {
+        _ = await RunAsync(Eve, "mkdir -m 700 own; seq 9 >own/text; seq 9 >left");
+        _ = await RunAsync(Root, $"chgrp {Team} left; chmod 664 left; archiver archive .; rm -r own left");
+        _ = await RunAsync(Eve, "archiver restore left");
+        Assert.That(await RunAsync(Root, "stat -c %g:%a left"), Does.EndWith(":604\n").And.Not.Contain($"{Team}"));
+
+        foreach (int creator in (int[])[Bob, Eve])
+        {
+            _ = await RunAsync(creator, "mkdir -m 755 own");
+            Assert.That(
+                await RunAsync(Root, "! archiver restore --missing . 2>&1 && rmdir own"),
+                Does.Contain("own: A directory with another owner or wider permissions"));
+        }
+    }
+
+    [Test]
+    public async Task Unpin_OfAStickyDirectory_NeedsItsOwner()
+    {
+        _ = await RunAsync(Root, "setfattr -n scoutfs.hide.pin -v 1 .");
+        _ = await RunAsync(Ann, "archiver unpin . || true");
+        Assert.That(await RunAsync(Root, "getfattr --only-values -n scoutfs.hide.pin ."), Is.EqualTo("1"));
+    }
+
+    [Test]
     public async Task Release_OfAHardLinkInAPinnedDirectory_DoesNotNameThatDirectory()
     {
         _ = await RunAsync(Ann, "seq 9999 >file");

@@ -8,6 +8,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Cleaning;
 using ScoutFs.Archiver.Commands;
+using ScoutFs.Archiver.Explorer;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Rebuilding;
@@ -164,6 +165,16 @@ internal sealed class ArchivedDrive : IAsyncDisposable
         new RestoreRequest([FullPathOf(path)], to is null ? null : FullPathOf(to)),
         new FileOutput("restored", isJson: false),
         None);
+
+    /// <summary>A user's <c>restore</c> of a name in the root; returns the number of failures.</summary>
+    public async Task<long> RestoreAsync(uint uid, string name)
+    {
+        await using var target = new SessionTarget(await OpenAsync(isWindows: true));
+        var (way, output) = (new UserScope.Way(InodeState.RootIno, [name]), new VerbProgress(_report));
+        var query = new HistoryQuery(name, []) { Restore = new RestoreRequest([], null) };
+        await target.SearchAsync(Verb.Restore, query, new UserScope(uid, [100], [way], way), output, None);
+        return output.FailedCount;
+    }
 
     /// <summary>Loses the volume, and runs <c>rebuild</c> on a new one.</summary>
     public async Task RebuildAsync()
