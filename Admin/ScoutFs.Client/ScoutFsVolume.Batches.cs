@@ -18,8 +18,8 @@ public sealed partial class ScoutFsVolume
     /// <param name="cancellationToken">Cancels the call.</param>
     public IAsyncEnumerable<FileDescription> DescribeFilesAsync(
         IEnumerable<ulong> inos, CancellationToken cancellationToken = default) =>
-        _archive.ListAsync(
-            _archive.DescribeFiles,
+        Stub.ListAsync(
+            Stub.DescribeFiles,
             new DescribeFilesRequest { Inos = { inos } },
             piece => piece.Files.Select(ToDescription),
             cancellationToken);
@@ -32,8 +32,8 @@ public sealed partial class ScoutFsVolume
     /// <param name="cancellationToken">Cancels the call.</param>
     public IAsyncEnumerable<FileDescription> DescribeFilesRelaxedAsync(
         IEnumerable<ulong> inos, CancellationToken cancellationToken = default) =>
-        _archive.ListAsync(
-            _archive.DescribeFiles,
+        Stub.ListAsync(
+            Stub.DescribeFiles,
             new DescribeFilesRequest { Inos = { inos }, IsGlance = true },
             piece => piece.Files.Select(ToDescription),
             cancellationToken);
@@ -60,7 +60,7 @@ public sealed partial class ScoutFsVolume
         {
             Files = { versions.Select(file => new VersionedFile { Ino = file.Ino, DataVersion = file.DataVersion }) },
         };
-        await using var files = _archive.ListAsync(_archive.ReadFiles, request, piece => piece.Files, cancellationToken)
+        await using var files = Stub.ListAsync(Stub.ReadFiles, request, piece => piece.Files, cancellationToken)
             .GetAsyncEnumerator(cancellationToken);
         while (await MoveNextAsync())
             yield return (new FileVersion(files.Current.Ino, files.Current.DataVersion), files.Current.Contents.Memory);
@@ -88,7 +88,7 @@ public sealed partial class ScoutFsVolume
     {
         ArgumentNullException.ThrowIfNull(changes);
         var request = new ChangeFilesRequest { Changes = { changes.Select(change => change.Change) } };
-        var failures = (await _archive.CallAsync(_archive.ChangeFilesAsync, request, cancellationToken)).Failures;
+        var failures = (await Stub.CallAsync(Stub.ChangeFilesAsync, request, cancellationToken)).Failures;
         return failures.ToDictionary(
             failure => (int)failure.Change,
             failure => Failure(new NodeAdminException((StatusCode)failure.Code, failure.Message)

@@ -38,7 +38,7 @@ public sealed partial class ScoutFsVolume
             First = after is null ? null : new InodePlace { Seq = after.Seq, Ino = after.Ino },
             Follows = follows,
         };
-        return _archive.ListAsync(_archive.WalkInodes, request, piece => new[] { ToBatch(piece) }, cancellationToken);
+        return Stub.ListAsync(Stub.WalkInodes, request, piece => new[] { ToBatch(piece) }, cancellationToken);
 
         ChangeBatch ToBatch(InodesPiece piece) => new(
             [.. piece.Inodes.Select(static inode => new FileChange(inode.Ino, inode.Seq))],
@@ -59,7 +59,7 @@ public sealed partial class ScoutFsVolume
             First = new InodePlace { Seq = committedSeq + 1 },
             IsUncommitted = true,
         };
-        return _archive.ListAsync(_archive.WalkInodes, request, piece => new[] { ToChanges(piece) }, cancellationToken);
+        return Stub.ListAsync(Stub.WalkInodes, request, piece => new[] { ToChanges(piece) }, cancellationToken);
 
         static IReadOnlyList<FileChange> ToChanges(InodesPiece piece) =>
             [.. piece.Inodes.Select(static inode => new FileChange(inode.Ino, inode.Seq))];

@@ -33,7 +33,7 @@ public sealed partial class ScoutFsVolume
     {
         request.Offset = Unsigned(offset, nameof(offset));
         request.Length = Unsigned(length ?? 0, nameof(length));
-        return length == 0 ? Stream.Null : new ContentsStream(token => _archive.ReadBytesAsync(request, token));
+        return length == 0 ? Stream.Null : new ContentsStream(token => Stub.ReadBytesAsync(request, token));
     }
 
 #pragma warning disable RS0026 // The required parameters make these overloads unambiguous.
@@ -53,8 +53,8 @@ public sealed partial class ScoutFsVolume
     /// <exception cref="ScoutFsException"><see cref="ScoutFsError.ContentsChanged"/>: nothing was freed.</exception>
     public Task ReleaseAsync(
         FileVersion version, long offset, long length, CancellationToken cancellationToken = default) =>
-        _archive.CallAsync(
-            _archive.ReleaseAsync,
+        Stub.CallAsync(
+            Stub.ReleaseAsync,
             new ReleaseRequest
             {
                 Ino = version.Ino,
@@ -74,8 +74,8 @@ public sealed partial class ScoutFsVolume
     /// <see cref="ScoutFsError.Invalid"/>: part of the range is online.</exception>
     public Task PunchOfflineAsync(
         FileVersion version, long offset, long length, CancellationToken cancellationToken = default) =>
-        _archive.CallAsync(
-            _archive.PunchOfflineAsync,
+        Stub.CallAsync(
+            Stub.PunchOfflineAsync,
             new PunchOfflineRequest
             {
                 Ino = version.Ino,
@@ -104,7 +104,7 @@ public sealed partial class ScoutFsVolume
     {
         ArgumentNullException.ThrowIfNull(contents);
         var progress = staged is null ? null : new SentBytes(staged);
-        return (long)await _archive.StageAsync(
+        return (long)await Stub.StageAsync(
             version.Ino,
             version.DataVersion,
             Unsigned(offset, nameof(offset)),

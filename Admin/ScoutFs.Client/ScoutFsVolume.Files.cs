@@ -21,7 +21,7 @@ public sealed partial class ScoutFsVolume
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
         return MountPointPath.Below(MountPoint, MountPointPath.Resolve(path)) is { } inside
-            ? _archive.FindFileAsync(inside, cancellationToken)
+            ? Stub.FindFileAsync(inside, cancellationToken)
             : throw new ArgumentException($"{path} is not under {MountPoint}.", nameof(path));
     }
 
@@ -30,7 +30,7 @@ public sealed partial class ScoutFsVolume
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="ScoutFsException"><see cref="ScoutFsError.NotFound"/>.</exception>
     public async Task<FileState> GetFileAsync(ulong ino, CancellationToken cancellationToken = default) =>
-        ToState(await _archive.CallAsync(_archive.GetFileAsync, new FileRequest { Ino = ino }, cancellationToken));
+        ToState(await Stub.CallAsync(Stub.GetFileAsync, new FileRequest { Ino = ino }, cancellationToken));
 
     /// <summary>Sets attributes of a file atomically.</summary>
     /// <param name="ino">Inode number.</param>
@@ -56,15 +56,15 @@ public sealed partial class ScoutFsVolume
             request.IsRetained = isRetained;
         if (changes.ProjectId is { } project)
             request.ProjectId = project;
-        return _archive.CallAsync(_archive.SetFileAsync, request, cancellationToken);
+        return Stub.CallAsync(Stub.SetFileAsync, request, cancellationToken);
     }
 
     /// <summary>Lists the hard links and paths of any inode except the root.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public IAsyncEnumerable<FileLink> ListLinksAsync(ulong ino, CancellationToken cancellationToken = default) =>
-        _archive.ListAsync(
-            _archive.ListLinks,
+        Stub.ListAsync(
+            Stub.ListLinks,
             new LinksRequest { Ino = ino, WithPaths = true },
             piece => piece.Links.Select(link =>
             {
@@ -78,8 +78,8 @@ public sealed partial class ScoutFsVolume
     /// <param name="cancellationToken">Cancels the call.</param>
     public IAsyncEnumerable<DirectoryEntry> ListDirectoryAsync(
         ulong ino, CancellationToken cancellationToken = default) =>
-        _archive.ListAsync(
-            _archive.ListDirectory,
+        Stub.ListAsync(
+            Stub.ListDirectory,
             new FileRequest { Ino = ino },
             piece => piece.Entries.Select(static entry => new DirectoryEntry(entry)),
             cancellationToken);
@@ -90,8 +90,8 @@ public sealed partial class ScoutFsVolume
     /// <returns>Ascending.</returns>
     public async Task<IReadOnlyList<ulong>> ListInodesAsync(
         ulong first, CancellationToken cancellationToken = default) =>
-        (await _archive.CallAsync(
-            _archive.ListInodesAsync, new InodesRequest { FirstIno = first }, cancellationToken)).Inos;
+        (await Stub.CallAsync(
+            Stub.ListInodesAsync, new InodesRequest { FirstIno = first }, cancellationToken)).Inos;
 
 #pragma warning disable RS0026, RS0027 // The required parameters make these overloads unambiguous.
     /// <summary>Lists the extents of a file in offset order.</summary>
@@ -107,8 +107,8 @@ public sealed partial class ScoutFsVolume
     /// <param name="cancellationToken">Cancels the call.</param>
     public IAsyncEnumerable<FileExtent> ListExtentsAsync(
         ulong ino, long offset, long length, CancellationToken cancellationToken = default) =>
-        _archive.ListAsync(
-            _archive.ListExtents,
+        Stub.ListAsync(
+            Stub.ListExtents,
             new ExtentsRequest
             {
                 Ino = ino,

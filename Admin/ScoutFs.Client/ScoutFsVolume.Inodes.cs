@@ -28,14 +28,14 @@ public sealed partial class ScoutFsVolume
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(name);
-        var reply = await _archive.CallAsync(
-            _archive.CreateInodeAsync,
+        var reply = await Stub.CallAsync(
+            Stub.CreateInodeAsync,
             new CreateInodeRequest
             {
                 DirectoryIno = directoryIno,
-                Name = _archive.ToName(name),
+                Name = Stub.ToName(name),
                 Mode = mode,
-                Target = _archive.ToName(target ?? ""),
+                Target = Stub.ToName(target ?? ""),
                 Device = device,
             },
             cancellationToken);
@@ -53,8 +53,8 @@ public sealed partial class ScoutFsVolume
         ulong ino, ulong directoryIno, string name, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(name);
-        var request = new LinkInodeRequest { Ino = ino, DirectoryIno = directoryIno, Name = _archive.ToName(name) };
-        _ = await _archive.CallAsync(_archive.LinkInodeAsync, request, cancellationToken);
+        var request = new LinkInodeRequest { Ino = ino, DirectoryIno = directoryIno, Name = Stub.ToName(name) };
+        _ = await Stub.CallAsync(Stub.LinkInodeAsync, request, cancellationToken);
     }
 
     /// <summary>Sets owner, group, permissions and times in one step. Set-ID bits are not cleared.</summary>
@@ -83,7 +83,7 @@ public sealed partial class ScoutFsVolume
             Atime = ToTime(accessTime),
             Mtime = ToTime(modifyTime),
         };
-        return _archive.CallAsync(_archive.SetPosixAttributesAsync, request, cancellationToken);
+        return Stub.CallAsync(Stub.SetPosixAttributesAsync, request, cancellationToken);
     }
 
     /// <summary>Reads what <see cref="CreateInodeAsync"/> needs to restore a symbolic link or a device.</summary>
@@ -93,8 +93,8 @@ public sealed partial class ScoutFsVolume
     public async Task<(string? Target, ulong Device)> ReadSpecialFileAsync(
         ulong ino, CancellationToken cancellationToken = default)
     {
-        var file = await _archive.CallAsync(
-            _archive.ReadSpecialFileAsync, new FileRequest { Ino = ino }, cancellationToken);
+        var file = await Stub.CallAsync(
+            Stub.ReadSpecialFileAsync, new FileRequest { Ino = ino }, cancellationToken);
         return (file.Target.IsEmpty ? null : ArchiveStub.ToText(file.Target), file.Device);
     }
 }

@@ -14,8 +14,8 @@ public sealed partial class ScoutFsVolume
     /// <summary>Lists all quota rules, in unspecified order.</summary>
     /// <param name="cancellationToken">Cancels the call.</param>
     public IAsyncEnumerable<QuotaRule> ListQuotaRulesAsync(CancellationToken cancellationToken = default) =>
-        _archive.ListAsync(
-            _archive.ListQuotaRules,
+        Stub.ListAsync(
+            Stub.ListQuotaRules,
             new QuotaRulesRequest(),
             piece => piece.Rules.Select(static rule => new QuotaRule
             {
@@ -35,14 +35,14 @@ public sealed partial class ScoutFsVolume
     /// <exception cref="ScoutFsException"><see cref="ScoutFsError.AlreadyExists"/>, <see cref="ScoutFsError.Invalid"/>.
     /// </exception>
     public Task AddQuotaRuleAsync(QuotaRule rule, CancellationToken cancellationToken = default) =>
-        _archive.CallAsync(_archive.AddQuotaRuleAsync, ToNode(rule), cancellationToken);
+        Stub.CallAsync(Stub.AddQuotaRuleAsync, ToNode(rule), cancellationToken);
 
     /// <summary>Deletes a rule.</summary>
     /// <param name="rule">Must match the existing rule in every field.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="ScoutFsException"><see cref="ScoutFsError.NotFound"/>.</exception>
     public Task DeleteQuotaRuleAsync(QuotaRule rule, CancellationToken cancellationToken = default) =>
-        _archive.CallAsync(_archive.DeleteQuotaRuleAsync, ToNode(rule), cancellationToken);
+        Stub.CallAsync(Stub.DeleteQuotaRuleAsync, ToNode(rule), cancellationToken);
 
     private static QuotaNumber ToNumber(QuotaName name) => new((QuotaSource)name.Source, name.Value, name.IsSelected);
 

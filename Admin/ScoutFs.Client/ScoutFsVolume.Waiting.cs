@@ -15,8 +15,8 @@ public sealed partial class ScoutFsVolume
     /// <param name="follows">True to also report new operations as soon as they block, until canceled.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public IAsyncEnumerable<WaitingReader> ListWaitingAsync(
-        bool follows = false, CancellationToken cancellationToken = default) => _archive.ListAsync(
-        _archive.ListWaiting,
+        bool follows = false, CancellationToken cancellationToken = default) => Stub.ListAsync(
+        Stub.ListWaiting,
         new WaitingRequest { Follows = follows },
         piece => piece.Waiting.Select(static waiting => new WaitingReader
         {
@@ -46,8 +46,8 @@ public sealed partial class ScoutFsVolume
     public Task ExplainWaitingAsync(ulong ino, string reason, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(reason);
-        return _archive.CallAsync(
-            _archive.ExplainWaitingAsync, new ExplainWaitingRequest { Ino = ino, Reason = reason }, cancellationToken);
+        return Stub.CallAsync(
+            Stub.ExplainWaitingAsync, new ExplainWaitingRequest { Ino = ino, Reason = reason }, cancellationToken);
     }
 
     /// <summary>Lets Windows applications wait longer for recalls, unless the mount has the option recall_seconds.
@@ -59,29 +59,7 @@ public sealed partial class ScoutFsVolume
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(timeout, TimeSpan.Zero);
         var request = new ExtendWaitsRequest { TimeoutSeconds = uint.CreateSaturating(timeout.TotalSeconds) };
-        return _archive.CallAsync(_archive.ExtendWaitsAsync, request, cancellationToken);
-    }
-
-    /// <summary>Lists the calls on all nodes that wait for free space, and answers them.</summary>
-    /// <remarks>Applications wait only while an agent calls this in a loop. It returns after a new demand, or within 2
-    /// seconds.</remarks>
-    /// <param name="outlook">The answer, which lasts for 20 seconds or until the call is canceled.</param>
-    /// <param name="lastId">The last demand to which an answer applies that ends its wait.</param>
-    /// <param name="recallBytes">Space that this agent needs for its recalls, which other agents may free.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
-    public async Task<IReadOnlyList<SpaceDemand>> PollSpaceDemandsAsync(
-        SpaceOutlook outlook, ulong lastId = 0, long recallBytes = 0, CancellationToken cancellationToken = default)
-    {
-        ArgumentOutOfRangeException.ThrowIfNegative(recallBytes);
-        var request = new SpaceDemandsRequest
-        {
-            Outlook = (Cluster.Grpc.Archive.SpaceOutlook)outlook,
-            LastId = lastId,
-            RecallBytes = (ulong)recallBytes,
-        };
-        var reply = await _archive.CallAsync(_archive.PollSpaceDemandsAsync, request, cancellationToken);
-        return [.. reply.Demands.Select(
-            static demand => new SpaceDemand { Id = demand.Id, Ino = demand.Ino, Bytes = (long)demand.Bytes })];
+        return Stub.CallAsync(Stub.ExtendWaitsAsync, request, cancellationToken);
     }
 
     /// <summary>Fails the operations that are blocked on a file, for example when the archive is unreadable.</summary>
@@ -93,6 +71,6 @@ public sealed partial class ScoutFsVolume
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(errno);
         var request = new FailWaitingRequest { Ino = ino, Length = WholeFile, Errno = (uint)errno };
-        return (int)(await _archive.CallAsync(_archive.FailWaitingAsync, request, cancellationToken)).Count;
+        return (int)(await Stub.CallAsync(Stub.FailWaitingAsync, request, cancellationToken)).Count;
     }
 }

@@ -22,8 +22,8 @@ public sealed partial class ScoutFsVolume
         ArgumentException.ThrowIfNullOrEmpty(name);
         try
         {
-            var request = new XattrRequest { Ino = ino, Name = _archive.ToName(name) };
-            return (await _archive.CallAsync(_archive.GetXattrAsync, request, cancellationToken)).Value.ToByteArray();
+            var request = new XattrRequest { Ino = ino, Name = Stub.ToName(name) };
+            return (await Stub.CallAsync(Stub.GetXattrAsync, request, cancellationToken)).Value.ToByteArray();
         }
         catch (ScoutFsException exception) when (exception.Errno == NoXattr)
         {
@@ -40,9 +40,9 @@ public sealed partial class ScoutFsVolume
         ulong ino, string name, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
-        return _archive.CallAsync(
-            _archive.SetXattrAsync,
-            new SetXattrRequest { Ino = ino, Name = _archive.ToName(name), Value = ByteString.CopyFrom(value.Span) },
+        return Stub.CallAsync(
+            Stub.SetXattrAsync,
+            new SetXattrRequest { Ino = ino, Name = Stub.ToName(name), Value = ByteString.CopyFrom(value.Span) },
             cancellationToken);
     }
 
@@ -56,8 +56,8 @@ public sealed partial class ScoutFsVolume
         ArgumentException.ThrowIfNullOrEmpty(name);
         try
         {
-            var request = new XattrRequest { Ino = ino, Name = _archive.ToName(name) };
-            await _archive.CallAsync(_archive.RemoveXattrAsync, request, cancellationToken);
+            var request = new XattrRequest { Ino = ino, Name = Stub.ToName(name) };
+            await Stub.CallAsync(Stub.RemoveXattrAsync, request, cancellationToken);
             return true;
         }
         catch (ScoutFsException exception) when (exception.Errno == NoXattr)
@@ -70,8 +70,8 @@ public sealed partial class ScoutFsVolume
     /// <param name="ino">Inode number.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public IAsyncEnumerable<string> ListXattrsAsync(ulong ino, CancellationToken cancellationToken = default) =>
-        _archive.ListAsync(
-            _archive.ListXattrs,
+        Stub.ListAsync(
+            Stub.ListXattrs,
             new FileRequest { Ino = ino },
             piece => piece.Names.Select(ArchiveStub.ToText),
             cancellationToken);
@@ -86,15 +86,15 @@ public sealed partial class ScoutFsVolume
     public IAsyncEnumerable<ulong> SearchXattrsAsync(string name, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
-        var request = new SearchRequest { Name = _archive.ToName(name) };
-        return _archive.ListAsync(_archive.SearchXattrs, request, piece => piece.Inos, cancellationToken);
+        var request = new SearchRequest { Name = Stub.ToName(name) };
+        return Stub.ListAsync(Stub.SearchXattrs, request, piece => piece.Inos, cancellationToken);
     }
 
     /// <summary>All totals of the volume, ascending by name. Up to ten seconds old.</summary>
     /// <param name="cancellationToken">Cancels the call.</param>
     public IAsyncEnumerable<XattrTotal> ListTotalsAsync(CancellationToken cancellationToken = default) =>
-        _archive.ListAsync(
-            _archive.ListTotals,
+        Stub.ListAsync(
+            Stub.ListTotals,
             new TotalsRequest(),
             piece => piece.Totals.Select(static total => new XattrTotal(
                 new TotalName(total.Name[0], total.Name[1], total.Name[2]), total.Sum, total.Count)),
@@ -110,8 +110,8 @@ public sealed partial class ScoutFsVolume
         CancellationToken cancellationToken = default)
     {
         var request = new XattrIndexRequest { First = ToNode(first), Last = last is { } given ? ToNode(given) : null };
-        return _archive.ListAsync(
-            _archive.ListXattrIndex,
+        return Stub.ListAsync(
+            Stub.ListXattrIndex,
             request,
             piece => piece.Places.Select(
                 static place => new ScoutFs.Client.XattrIndexPlace((byte)place.Major, place.Minor, place.Ino)),

@@ -21,14 +21,11 @@ namespace ScoutFs.Client;
 public sealed partial class ScoutFsVolume : IDisposable
 {
     private readonly NodeAdminClient _node;
-    private readonly ArchiveStub _archive;
 
     private ScoutFsVolume(NodeAdminClient node, string mountPoint, ulong fsid)
     {
-        _node = node;
-        _archive = node.Archive.WithErrors(Failure);
-        MountPoint = mountPoint;
-        Fsid = fsid;
+        (_node, MountPoint, Fsid) = (node, mountPoint, fsid);
+        Stub = node.Archive.WithErrors(Failure);
     }
 
     /// <summary>The mount point: an absolute path, or a Windows drive ("X:").</summary>
@@ -36,6 +33,9 @@ public sealed partial class ScoutFsVolume : IDisposable
 
     /// <summary>The filesystem ID, which is the same on all hosts.</summary>
     public ulong Fsid { get; }
+
+    /// <summary>The node's calls.</summary>
+    internal ArchiveStub Stub { get; }
 
     /// <summary>Opens the volume that contains a path.</summary>
     /// <param name="path">The mount point, or anything below it.</param>
@@ -90,7 +90,7 @@ public sealed partial class ScoutFsVolume : IDisposable
     public async Task<VolumeState> GetStateAsync(CancellationToken cancellationToken = default)
     {
         const long metaBlock = 1 << 16;
-        var state = await _archive.CallAsync(_archive.GetVolumeAsync, new VolumeRequest(), cancellationToken);
+        var state = await Stub.CallAsync(Stub.GetVolumeAsync, new VolumeRequest(), cancellationToken);
         ulong freeMetaBlocks = state.FreeMetaBlocks - Math.Min(state.FreeMetaBlocks, state.ReservedMetaBlocks);
         return new VolumeState
         {
@@ -112,8 +112,8 @@ public sealed partial class ScoutFsVolume : IDisposable
     {
         try
         {
-            var report = await _archive.CallAsync(
-                _archive.GetNodeReportAsync, new NodeReportRequest(), cancellationToken);
+            var report = await Stub.CallAsync(
+                Stub.GetNodeReportAsync, new NodeReportRequest(), cancellationToken);
             return new NodeReport
             {
                 MetadataDiskId = report.MetadataDiskId,
@@ -129,7 +129,7 @@ public sealed partial class ScoutFsVolume : IDisposable
 
     /// <summary>Waits until all earlier changes made through this mount are durable.</summary>
     public Task SyncAsync(CancellationToken cancellationToken = default) =>
-        _archive.CallAsync(_archive.SyncAsync, new SyncRequest(), cancellationToken);
+        Stub.CallAsync(Stub.SyncAsync, new SyncRequest(), cancellationToken);
 
     /// <summary>Returns an instance that is bound to one mount. After that mount ends, all calls fail with
     /// <see cref="ScoutFsError.NotMounted"/>, even if the volume is mounted again.</summary>

@@ -93,7 +93,9 @@ internal static class NodeStatusText
         if (status.Scrub is { } scrub)
             yield return ("scrub", ScrubText.LineOf(scrub));
         if (activity.WaitingForData > 0)
-            yield return ("waiting", $"{Count(activity.WaitingForData)} operations are waiting for offline data");
+            yield return (
+                "waiting",
+                $"{Count(activity.WaitingForData)} operations are waiting for offline data; see \"scoutfs recalls\"");
         foreach (var call in status.SpaceWaiters)
         {
             long seconds = Math.Max(0, now.ToUnixTimeMilliseconds() - call.SinceMs) / 1000;

@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Explorer;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Settings;
+using ScoutFs.Hosting;
 
 namespace ScoutFs.Archiver.Commands;
 
@@ -99,6 +100,14 @@ internal sealed class ArchiverCommand(ArchiverHost host, string name, string des
         {
             if (_request is var (applies, request) && applies(parse))
                 return await request(parse, end);
+            if (Arguments is [Argument<string[]> { Name: "PATH" } paths]
+                && parse.GetValue(paths)?.Any(VerbAddress.IsOfOtherUser) == true)
+            {
+                throw new NodeException(
+                    $"Only an administrator can run \"{Name}\". The archiver copies changed files by itself.",
+                    ExitCodes.Usage);
+            }
+
             await using var session = await ArchiverSession.OpenAsync(
                 host, parse.GetValue<string?>(Config), end, volume is null ? null : parse.GetRequiredValue(volume));
             bool isDry = Options.OfType<Option<bool>>().Any(flag => flag.Name == "--dry-run" && parse.GetValue(flag));

@@ -52,7 +52,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     /// <summary>Receives each inode that is restored, from any thread.</summary>
     public Action<NamedFile, InodeRecord> Created { get; init; } = (_, _) => { };
 
-    /// <summary>Receives each entry that needs no restore, from any thread.</summary>
+    /// <summary>Receives each entry that needs no new inode, from any thread.</summary>
     public Action<NamedFile, ulong, FileResult> Kept { get; init; } = (_, _, _) => { };
 
     /// <summary>Prints a message that is no failure.</summary>
@@ -190,10 +190,24 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     {
         foreach (var place in places.Where(place => place.Existing != 0))
             Kept(new NamedFile(place.Path, place.Existing, IsOperand: false), record.Size, FileResult.Unchanged);
-        if (places.FindAll(place => place.Existing == 0) is [var first, ..] missing
-            && !await SkipMovedAsync(record, first))
-            _ = await RestoreFileAsync(record, missing);
+        if (places.FindAll(place => place.Existing == 0) is not [var first, ..] missing
+            || await SkipMovedAsync(record, first))
+            return;
+        if (SkipsMoved && places.Exists(place => place.Existing == record.Ino) && await MayLinkAsync(record.Ino))
+        {
+            foreach (var place in IsDry ? [] : missing)
+                await volume.LinkAsync(record.Ino, place.Directory, place.Name, CancellationToken.None);
+            Kept(new NamedFile(first.Path, record.Ino, IsOperand: false), record.Size, FileResult.Done);
+            return;
+        }
+
+        _ = await RestoreFileAsync(record, missing);
+        if (places.Find(place => place.Existing != 0).Path is { } other)
+            Report($"{first.Path}: It was a hard link to {other}, and is now a separate file.");
     }
+
+    private async Task<bool> MayLinkAsync(ulong ino) =>
+        User is null || (await volume.FindInodeAsync(ino, CancellationToken.None))?.Uid == User.Uid;
 
     // The catalogue learns of a rename only after the quiet time.
     private async Task<bool> SkipMovedAsync(InodeRecord record, Place place)

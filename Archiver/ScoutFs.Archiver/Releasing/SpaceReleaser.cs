@@ -100,13 +100,9 @@ internal sealed class SpaceReleaser(
             (count, isEnough) = await ReleaseAsync(space, _settings.WithoutMinAge(), shards, cancellationToken);
         }
 
-        if (count == 0 && !isEnough && _settings.StopPercent > 0)
-        {
-            report.Warn(
-                $"The volume is {space.UsedPercent:0} % full, and no file may be released any more: the others lack "
-                + "required copies, are too small, were used recently, are pinned or are kept by a policy (release.*, "
-                + "policies).");
-        }
+        // While calls wait, SpaceRelief says so when no further copy can help.
+        if (count == 0 && !isEnough && _settings.StopPercent > 0 && _minFreeBlocks == 0)
+            report.Warn($"The volume is {space.UsedPercent:0} % full, and {SpaceRelief.Exhausted}");
 
         return count;
     }

@@ -16,10 +16,14 @@ namespace ScoutFs.Archiver.Releasing;
 /// pass after that has freed nothing. One task runs the rounds; the other members are thread-safe.</remarks>
 internal sealed class SpaceRelief(IArchiveVolume volume, SpaceRequests recalls, MoverReport report, TimeProvider time)
 {
-    /// <summary>How long a store may fail before the waiting calls do.</summary>
-    public static readonly TimeSpan MaxOutage = TimeSpan.FromMinutes(1);
+    /// <summary>The end of the warning that a volume stays full.</summary>
+    public const string Exhausted = "no file may be released any more: the others lack required copies, are too small, "
+        + "were used recently, are pinned or are kept by a policy (release.*, policies).";
 
     private const ulong RecallBytes = 1 << 20;
+
+    /// <summary>How long a store may fail before the waiting calls do.</summary>
+    public static readonly TimeSpan MaxOutage = TimeSpan.FromMinutes(1);
 
     // Longer than the pauses between two attempts, and between two heartbeats.
     private static readonly TimeSpan MaxRetryInterval = TimeSpan.FromSeconds(25);
@@ -31,6 +35,7 @@ internal sealed class SpaceRelief(IArchiveVolume volume, SpaceRequests recalls, 
     // Guarded by _mutex.
     private (SpaceOutlook Outlook, ulong LastId) _verdict = (SpaceOutlook.Releasing, 0);
     private (long First, long Last)? _failures;
+    private Dictionary<ulong, long> _knownSince = [];
     private long _answeredAt = time.GetTimestamp();
 
     /// <summary>Raised when <see cref="Horizon"/> grows, and when a file is no longer being written.</summary>
@@ -65,8 +70,15 @@ internal sealed class SpaceRelief(IArchiveVolume volume, SpaceRequests recalls, 
             while (true)
             {
                 var (before, (outlook, lastId)) = (_demands, Judge());
-                _demands = await volume.PollSpaceDemandsAsync(
+                var demands = await volume.PollSpaceDemandsAsync(
                     outlook, lastId, recalls.IsWanted ? RecallBytes : 0, cancellationToken);
+                lock (_mutex)
+                {
+                    _knownSince = demands.ToDictionary(
+                        one => one.Id, one => _knownSince.GetValueOrDefault(one.Id, time.GetTimestamp()));
+                }
+
+                _demands = demands;
                 if (LastIdOf(_demands) > LastIdOf(before))
                     recalls.Wake();
                 if (before.Any(demand => !IsWritten(demand.Ino)))
@@ -77,7 +89,8 @@ internal sealed class SpaceRelief(IArchiveVolume volume, SpaceRequests recalls, 
         {
             // The next mount numbers its demands from 1 again.
             (_demands, _round) = ([], null);
-            SetVerdict(SpaceOutlook.Releasing, 0);
+            lock (_mutex)
+                (_verdict, _knownSince) = ((SpaceOutlook.Releasing, 0), []);
         }
     }
 
@@ -133,8 +146,8 @@ internal sealed class SpaceRelief(IArchiveVolume volume, SpaceRequests recalls, 
         SetVerdict(
             obstacles == ReleaseObstacles.None ? SpaceOutlook.NothingReleasable : SpaceOutlook.AwaitsCopies,
             round.LastId);
-        if (Judge().Outlook == SpaceOutlook.NothingReleasable && _demands.Any(demand => demand.Ino != 0))
-            report.Warn("The volume is full, and this archiver may release no file. Writers may get ENOSPC.");
+        if (Judge().Outlook == SpaceOutlook.NothingReleasable)
+            report.Warn($"The volume is full, and {Exhausted}");
     }
 
     private static ulong LastIdOf(IReadOnlyList<SpaceDemand> demands) =>
@@ -153,9 +166,14 @@ internal sealed class SpaceRelief(IArchiveVolume volume, SpaceRequests recalls, 
         lock (_mutex)
         {
             var silence = time.GetElapsedTime(_answeredAt);
-            if (silence >= MaxOutage
-                || (IsFailing() && time.GetElapsedTime(_failures!.Value.First, _failures.Value.Last) >= MaxOutage))
-                return (SpaceOutlook.StoreUnavailable, ulong.MaxValue);
+            bool isOut = silence >= MaxOutage
+                || (IsFailing() && time.GetElapsedTime(_failures!.Value.First, _failures.Value.Last) >= MaxOutage);
+
+            // The store may be back, so each demand gets another attempt.
+            ulong tried = _knownSince.Where(one => time.GetElapsedTime(one.Value) >= MaxRetryInterval)
+                .Select(one => one.Key).DefaultIfEmpty().Max();
+            if (isOut && tried > 0)
+                return (SpaceOutlook.StoreUnavailable, tried);
             if (silence >= MaxRetryInterval || IsFailing())
                 return (SpaceOutlook.AwaitsStore, 0);
             return _verdict.Outlook == SpaceOutlook.AwaitsCopies && LastIdOf(_demands) > _verdict.LastId

@@ -225,7 +225,7 @@ internal interface IArchiveVolume : IDisposable
     /// ignored.</summary>
     Task ExtendWaitsAsync(TimeSpan timeout, CancellationToken cancellationToken);
 
-    /// <inheritdoc cref="ScoutFsVolume.PollSpaceDemandsAsync"/>
+    /// <inheritdoc cref="SpaceDemandCalls.PollSpaceDemandsAsync"/>
     Task<IReadOnlyList<SpaceDemand>> PollSpaceDemandsAsync(
         SpaceOutlook outlook, ulong lastId, ulong recallBytes, CancellationToken cancellationToken);
 

@@ -82,7 +82,7 @@ public static class DirectoryAccess
         }
         catch (DirectoryNotFoundException)
         {
-            return $"There is no directory {path}. Create it, or mount its disk.";
+            return $"There is no directory {path}. Mount its disk. Create it only if it never existed.";
         }
         catch (UnauthorizedAccessException exception)
         {

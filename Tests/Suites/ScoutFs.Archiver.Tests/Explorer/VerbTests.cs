@@ -220,7 +220,6 @@ internal sealed class VerbTests
     [TestCase("""{"Verb":1,"Tickets":["T"],"IsDetached":true}""")]
     [TestCase("""{"Verb":8,"Tickets":["T"]}""")]
     [TestCase("""{"Verb":7,"Tickets":["T"],"Query":{"Path":"a","Names":[[".."]]}}""")]
-    [TestCase("""{"Verb":7,"Tickets":["T"],"Query":{"Path":"a","Names":[["a"]]}}""")]
     public async Task Request_Malformed_IsRefused(string request)
     {
         await using var stream = await ConnectAsync(None);

@@ -93,10 +93,14 @@ internal sealed class SpaceReliefTests
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(end);
         var relief = new SpaceRelief(_archive.Volume, new SpaceRequests(), _archive.Report, _archive.Time);
         var watching = relief.WatchAsync(stop.Token);
+        while (!relief.IsWritten(Written))
+            await Task.Delay(1, end);
         _archive.Time.Advance(SpaceRelief.MaxOutage / 2);
         await ExpectAsync(SpaceOutlook.AwaitsStore);
         _archive.Time.Advance(SpaceRelief.MaxOutage / 2);
         await ExpectAsync(SpaceOutlook.StoreUnavailable);
+        Demands.Current = [new SpaceDemand { Id = 99, Ino = Closed, Bytes = 1 }];
+        await ExpectAsync(SpaceOutlook.AwaitsStore);
         relief.OnStoreAnswered();
         await ExpectAsync(SpaceOutlook.Releasing);
         await stop.CancelAsync();

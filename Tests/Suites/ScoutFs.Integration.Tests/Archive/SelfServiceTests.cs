@@ -221,6 +221,18 @@ internal sealed partial class SelfServiceTests
     }
 
     [Test]
+    public async Task Restore_OfMissingHardLinks_LinksThemOrSaysWhyNot()
+    {
+        _ = await RunAsync(Root, """
+            seq 9 | tee kept >saved; ln kept one; ln saved two; archiver archive .
+            rm one two saved; echo new >saved
+            """);
+        Assert.That(
+            await RunAsync(Root, "archiver restore --missing . 2>&1; [ one -ef kept ]; cmp one two"),
+            Does.Contain("two: It was a hard link to").And.Not.Contain("one: It was"));
+    }
+
+    [Test]
     public async Task Restore_Always_GivesNobodyMoreThanItHad()
     {
         _ = await RunAsync(Eve, "mkdir -m 700 own; seq 9 >own/text; seq 9 >left");
@@ -236,6 +248,10 @@ internal sealed partial class SelfServiceTests
                 Does.Contain("own: A directory with another owner or wider permissions"));
         }
     }
+
+    [Test]
+    public async Task Archive_ByAUser_SaysWhoCanRunIt() =>
+        Assert.That(await RunAsync(Ann, "! archiver archive . 2>&1"), Does.Contain("Only an administrator"));
 
     [Test]
     public async Task Unpin_OfAStickyDirectory_NeedsItsOwner()
