@@ -188,19 +188,10 @@ internal sealed class FileContents(
             var left = source[written..];
             (error, int more, after) = await _fs.WritePieceAsync(
                 file.Ino, at, left, isAppend, true, flags, cancellationToken);
-            if (error == FsError.NoSpace && !keepsSize)
-                (error, more, after) = await WriteWhenFreeAsync(file, at, left, isAppend, cancellationToken);
             if (error == FsError.None)
                 _metadata.KeepAfterChange(file.Ino, after.Version, after.Mode);
-            if (error == FsError.Offline && _recalling.FindRequester(file, isWriteback: keepsSize) is { } requester)
-            {
-                (error, more) = await WriteFromArchiveOnAsync(file, requester, at, left, isAppend, cancellationToken);
-                if (error == FsError.NoSpace && !keepsSize)
-                    (error, more, _) = await WriteWhenFreeAsync(file, at, left, isAppend, cancellationToken);
-                if (error == FsError.None)
-                    (error, after) = await _fs.GetAttributesAsync(file.Ino, cancellationToken);
-            }
-
+            else if (error is FsError.Offline or FsError.NoSpace)
+                (error, more, after) = await WriteAfterWaitAsync(file, error, at, left, mode, cancellationToken);
             if (error == FsError.None)
                 _mapped.Written(file, isAppend ? after.Size - Math.Min(after.Size, (ulong)more) : at, more, after);
             if (error == FsError.None && !keepsSize && (isAppend || after.Size == at + (ulong)more))
@@ -377,6 +368,24 @@ internal sealed class FileContents(
         if (error == FsError.None && (file.Granted & AccessRights.WriteData) != 0)
             _recalls.Ask(file.Ino);
         return (error, bytes);
+    }
+
+    // Repeats a write that has met a full volume or offline data. A writeback never waits for space.
+    private async ValueTask<(FsError Error, int Bytes, InodeItem After)> WriteAfterWaitAsync(
+        OpenFile file, FsError error, ulong offset, ReadOnlyMemory<byte> source, WriteMode mode, CancellationToken end)
+    {
+        var (isAppend, isWriteback) = ((mode & WriteMode.Appends) != 0, (mode & WriteMode.KeepsSize) != 0);
+        var (bytes, after) = (0, default(InodeItem));
+        if (error == FsError.NoSpace && !isWriteback)
+            (error, bytes, after) = await WriteWhenFreeAsync(file, offset, source, isAppend, end);
+        if (error != FsError.Offline || _recalling.FindRequester(file, isWriteback: isWriteback) is not { } requester)
+            return (error, bytes, after);
+        (error, bytes) = await WriteFromArchiveOnAsync(file, requester, offset, source, isAppend, end);
+        if (error == FsError.NoSpace && !isWriteback)
+            return await WriteWhenFreeAsync(file, offset, source, isAppend, end);
+        if (error == FsError.None)
+            (error, after) = await _fs.GetAttributesAsync(file.Ino, end);
+        return (error, bytes, after);
     }
 
     private async ValueTask<(FsError Error, int Bytes, InodeItem After)> WriteWhenFreeAsync(
