@@ -45,7 +45,8 @@ internal static class VersionsCommand
         ListOutput OutputOf(ParseResult parse, HashSet<(string Path, string Id)>? seen)
         {
             var (isJson, isDeleted) = (parse.GetValue(json), parse.GetValue(deleted));
-            string header = RowOf("VERSION", "ARCHIVED", "SIZE", isDeleted ? $"{"DELETED BEFORE",-20}" : "STATE", "PATH");
+            string header =
+                RowOf("VERSION", "ARCHIVED", "SIZE", isDeleted ? $"{"DELETED BEFORE",-20}" : "STATE", "PATH");
             return new ListOutput(host.Time, isJson ? null : header, (file, _, result) => (result.Versions ?? [])
                 .Where(version => seen?.Add((NameText.Readable(file.Path), version.Id)) != false)
                 .Select(version => isJson ? FormatJson(file.Path, version) : Format(file.Path, version, isDeleted)));
