@@ -111,6 +111,14 @@ manual how-to/run-the-archiver "Run it as a service"
 enter "scoutfs-archiver archive /mnt/archive"
 manual how-to/restore-files "Undelete a directory"
 seq 500 | cmp - /mnt/archive/drafts/letter
+mkdir /mnt/archive/film
+seq 3000 | tee /mnt/archive/film/0041.dpx >/mnt/archive/film/0042.dpx
+enter "scoutfs-archiver archive /mnt/archive/film"
+rm /mnt/archive/film/0042.dpx
+manual how-to/restore-files "Restore only what is missing"
+grep -q '^1 restored.* 1 unchanged' output.log
+enter "scoutfs-archiver recall /mnt/archive/film"
+seq 3000 | cmp - /mnt/archive/film/0042.dpx
 enter "scoutfs-archiver clean"
 
 enter "scoutfs-archiver explain /mnt/archive/report.odt /mnt/archive/projects/clear*"
