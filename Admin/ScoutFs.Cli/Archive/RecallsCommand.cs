@@ -92,6 +92,8 @@ internal static class RecallsCommand
                 result.AddError("only one of --ask, --fail, --never, --off and --on can be given");
             if (result.GetValue(wait) && !result.GetValue(ask))
                 result.AddError("--wait requires --ask");
+            if (result.GetResult(path)?.Tokens.Any(token => token.Value.Length == 0) == true)
+                result.AddError(CliArguments.EmptyMessage(path.Name));
             if (result.GetResult(path)?.Tokens.Count > 1 && !result.GetValue(ask))
                 result.AddError("only --ask takes more than one PATH");
         });
