@@ -239,7 +239,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
                 VolumeFault.Changed, "It is not a writable directory of yours. If you may write it, name it instead.");
         }
 
-        // Whoever has created a directory with the name of a deleted one must not get to see that one's files.
+        // A user who creates a directory with the name of a deleted one must not gain access to its files.
         uint kept = inode.Gid == record.Gid ? record.Mode : record.Mode & ((record.Mode << 3) | ~GroupAccess);
         bool isWider = place.IsBesideOthers && (inode.Mode & ~kept & OthersAccess) != 0;
         if (User is null && inode.Ino != record.Ino && (isWider || (inode.Uid != record.Uid && inode.Uid != 0)))
