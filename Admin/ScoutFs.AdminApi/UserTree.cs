@@ -6,6 +6,7 @@ using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 using ScoutFs.Platform.Linux;
 using ScoutFs.Platform.Text;
+using static ScoutFs.AdminApi.ModeBits;
 
 namespace ScoutFs.AdminApi;
 
@@ -13,9 +14,6 @@ namespace ScoutFs.AdminApi;
 /// </summary>
 public static class UserTree
 {
-    private const int TypeMask = 0xf000;
-    private const int FileType = 0x8000;
-    private const int DirectoryType = 0x4000;
     private const int NoAutomount = 0x800;
     private const int ErrorNoEntry = 2;
 

@@ -104,7 +104,8 @@ internal sealed class ArchiverCommand(ArchiverHost host, string name, string des
                 && parse.GetValue(paths)?.Any(VerbAddress.IsOfOtherUser) == true)
             {
                 throw new NodeException(
-                    $"Only an administrator can run \"{Name}\". The archiver copies changed files by itself.",
+                    $"Only an administrator can run \"{Name}\". The archiver copies changed files by itself, and "
+                    + "\"scoutfs-archiver state\" shows the state of your files.",
                     ExitCodes.Usage);
             }
 

@@ -25,8 +25,6 @@ internal static class ExplainCommand
             "Shows for each file where its copies are, what the archiver will do with it next, and why.");
         var paths = command.AddOperand<string[]>("PATH", ArgumentArity.OneOrMore, "Files of the volume.");
         _ = command.AddConfig();
-        command.ForUsers(paths, (_, _) => throw new NodeException(
-            "Only an administrator can run \"explain\". \"scoutfs-archiver state\" shows the state of your files."));
         return command.WithSession((session, parse, cancellationToken) =>
             RunAsync(session, parse.GetRequiredValue(paths), cancellationToken));
     }
@@ -66,7 +64,7 @@ internal static class ExplainCommand
             Console.WriteLine(
                 loss is null ? $"  archive  {Describe(plan.Step)}: {plan.Reason}" : $"  archive  incomplete: {loss}");
             var kept = await KeptFiles.FindAsync(session.Volume, described, cancellationToken);
-            string? held = kept.GetValueOrDefault(ino)
+            string? held = kept.GetValueOrDefault(ino)?.Text
                 ?? FilePlan.WhyNotRelease(inode, tag, isExcluded, policy, session.Time.GetUtcNow())
                 ?? (loss is null ? null : "Its copy is missing.")
                 ?? await LinuxReaders.WhyNotReleaseAsync(session.Volume, session.Settings.Release, cancellationToken);

@@ -284,7 +284,8 @@ internal sealed class ContentsArchive(IArchiveVolume volume, ArchiveView store, 
     public Task<string?> FindFaultAsync(CopyRecord copy, CancellationToken cancellationToken) =>
         FindFaultAsync(copy, written: null, cancellationToken);
 
-    // The pieces that were just written vouch for the whole, so a read-back hashes the data only once.
+    // The pieces vouch for the whole if they were just written, or if the record has the checksum of their map. The
+    // data is then hashed only once.
     private async Task<string?> FindFaultAsync(
         CopyRecord copy, IReadOnlyList<ContentsPiece>? written, CancellationToken cancellationToken)
     {
@@ -302,7 +303,8 @@ internal sealed class ContentsArchive(IArchiveVolume volume, ArchiveView store, 
             var pieces = await ReadMapAsync(copy, cancellationToken);
             if (written?.SequenceEqual(pieces) == false)
                 return $"{copy.MapKey} in {store.Name} is damaged.";
-            await CompareAsync(copy, pieces, checksWhole: copy.IsMapped && written is null, cancellationToken);
+            bool checksWhole = copy is { IsMapped: true, MapSha256: null } && written is null;
+            await CompareAsync(copy, pieces, checksWhole, cancellationToken);
             return null;
         }
         catch (Exception exception) when (ArchiveReader.IsLoss(exception))

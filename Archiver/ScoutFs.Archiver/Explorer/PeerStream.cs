@@ -7,6 +7,7 @@ using System.Threading.Tasks;
 using Microsoft.Win32.SafeHandles;
 using ScoutFs.AdminApi;
 using ScoutFs.Platform.Linux;
+using static ScoutFs.AdminApi.ModeBits;
 
 namespace ScoutFs.Archiver.Explorer;
 
@@ -16,9 +17,6 @@ internal sealed class PeerStream(Socket socket, string mountPoint) : NetworkStre
 {
     private const int GetFlags = 3;
     private const int PathOnly = 0x200000;
-    private const int TypeMask = 0xf000;
-    private const int DirectoryType = 0x4000;
-    private const int Sticky = 0x200;
 
     // AT_STATX_DONT_SYNC: a file may be of a user's own FUSE filesystem, which need not answer.
     private const int DontSync = 0x4000;

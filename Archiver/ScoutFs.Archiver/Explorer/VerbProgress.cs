@@ -1,7 +1,5 @@
-using System;
 using System.Collections.Generic;
 using System.IO;
-using System.Text.RegularExpressions;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Files;
@@ -12,7 +10,7 @@ namespace ScoutFs.Archiver.Explorer;
 
 /// <summary>Collects the next reply to a user. Thread-safe.</summary>
 /// <param name="report">Writes to the archiver's log, never to the user.</param>
-internal sealed partial class VerbProgress(MoverReport report) : IFileOutput
+internal sealed class VerbProgress(MoverReport report) : IFileOutput
 {
     private const int MaxChars = 8 << 20;
 
@@ -43,8 +41,8 @@ internal sealed partial class VerbProgress(MoverReport report) : IFileOutput
     /// <inheritdoc/>
     public void Add(NamedFile file, ulong size, FileResult result)
     {
-        if (result.Message is { } message)
-            result = result with { Message = ForUsers(message) };
+        if ((result.UserMessage ?? result.Message) is { } message)
+            result = result with { Message = NameText.Readable(message) };
         lock (_mutex)
         {
             FailedCount += result.Outcome == FileOutcome.Failed ? 1 : 0;
@@ -101,12 +99,4 @@ internal sealed partial class VerbProgress(MoverReport report) : IFileOutput
         if ((_chars += chars) > MaxChars || _files.Count > VerbRequest.MaxFiles)
             throw new IOException("The results were not read fast enough. Write them to a file.");
     }
-
-    // The pinned directory may be that of a hard link which the user cannot see. Users cannot run "archive".
-    private static string ForUsers(string message) => NameText.Readable(PinnedDirectory()
-        .Replace(message, "A directory above it is pinned.")
-        .Replace(FileReleasing.ArchiveFirst, "Try again when the archiver has copied it.", StringComparison.Ordinal));
-
-    [GeneratedRegex(@"The directory /.* is pinned\.", RegexOptions.Singleline)]
-    private static partial Regex PinnedDirectory();
 }

@@ -13,9 +13,6 @@ namespace ScoutFs.Archiver.Files;
 internal sealed class FileReleasing(
     IArchiveVolume volume, SpaceReleaser releaser, ExcludedPaths excluded, TimeProvider time) : IFileOperation
 {
-    /// <summary>The advice for a file whose data has no copy.</summary>
-    public const string ArchiveFirst = "Run \"scoutfs-archiver archive\" first.";
-
     // The first attempt may only replace a bad copy, or lose a race with a mover that tags the file.
     private const int MaxAttempts = 2;
 
@@ -34,7 +31,7 @@ internal sealed class FileReleasing(
             var kept = await KeptFiles.FindAsync(volume, files, cancellationToken);
             foreach (var file in files)
             {
-                string? reason = kept.GetValueOrDefault(file.Inode.Ino);
+                var reason = kept.GetValueOrDefault(file.Inode.Ino);
                 if (await FindResultAsync(file, reason, attempts, cancellationToken) is { } result)
                     finish(file.Inode.Ino, result);
                 else
@@ -60,7 +57,7 @@ internal sealed class FileReleasing(
 
     // Null: the release is to be attempted.
     private async Task<FileResult?> FindResultAsync(
-        InodeDescription file, string? kept, int attempts, CancellationToken cancellationToken)
+        InodeDescription file, KeptFiles.Reason? kept, int attempts, CancellationToken cancellationToken)
     {
         var policy = file.Inode.OnlineBlocks == 0
             ? null
@@ -70,13 +67,19 @@ internal sealed class FileReleasing(
         if (file.Inode.OnlineBlocks <= (policy?.KeptBlocks ?? 0))
             return attempts == 0 ? FileResult.Unchanged : FileResult.Done;
         if (kept is not null)
-            return FileResult.Skipped(kept);
+            return FileResult.Skipped(kept.Text) with { UserMessage = kept.UserText };
         if (await excluded.CoversAsync(volume, file, cancellationToken))
             return FileResult.Skipped(FilePlan.ExcludedReason);
         if (policy is not { KeptBy: null })
             return FileResult.Skipped("The policy of its directory keeps it online.");
         if (FilePlan.WhyNotRelease(file.Inode, file.Tag, isExcluded: false, null, time.GetUtcNow()) is { } reason)
-            return FileResult.Failed($"{reason} {ArchiveFirst}");
+        {
+            return FileResult.Failed($"{reason} Run \"scoutfs-archiver archive\" first.") with
+            {
+                UserMessage = $"{reason} Try again when the archiver has copied it.",
+            };
+        }
+
         return attempts < MaxAttempts
             ? null
             : FileResult.Failed("It stays online: it lacks a verified copy in a required store, or it is in use.");

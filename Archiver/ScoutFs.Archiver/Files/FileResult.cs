@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Text.Json.Serialization;
 
 namespace ScoutFs.Archiver.Files;
 
@@ -7,6 +8,10 @@ namespace ScoutFs.Archiver.Files;
 /// <param name="Message">Why it was skipped or failed.</param>
 internal readonly record struct FileResult(FileOutcome Outcome, string? Message = null)
 {
+    /// <summary>What an ordinary user gets in place of the message; null: the same.</summary>
+    [JsonIgnore]
+    public string? UserMessage { get; init; }
+
     /// <summary>As text, it is printed although it is no failure.</summary>
     public bool IsShown { get; init; }
 

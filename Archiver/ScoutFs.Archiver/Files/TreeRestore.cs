@@ -8,6 +8,7 @@ using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Rebuilding;
 using ScoutFs.Archiver.Volumes;
+using static ScoutFs.AdminApi.ModeBits;
 
 namespace ScoutFs.Archiver.Files;
 
@@ -21,12 +22,6 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
 {
     private const string Exists = "It exists, and is not overwritten.";
     private const int ParallelCount = 16;
-    private const uint TypeMask = 0xf000;
-    private const uint CharacterType = 0x2000;
-    private const uint BlockType = 0x6000;
-    private const uint OwnerAccess = 0x1c0;
-    private const uint OthersAccess = 0x3f;
-    private const uint GroupAccess = 0x38;
 
     private readonly CaseTwins _twins = new(volume);
     private readonly List<ulong> _marked = [];

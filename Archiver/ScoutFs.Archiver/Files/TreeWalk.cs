@@ -157,7 +157,8 @@ internal sealed class TreeWalk(
             {
                 // An exemption is expected in a tree, but refuses a request for that very file.
                 bool isRefused = name.IsOperand && result.Outcome == FileOutcome.Skipped;
-                report(name, sizes.GetValueOrDefault(ino), isRefused ? FileResult.Failed(result.Message!) : result);
+                var outcome = isRefused ? FileOutcome.Failed : result.Outcome;
+                report(name, sizes.GetValueOrDefault(ino), result with { Outcome = outcome });
 
                 // Further hard links.
                 if (result.Outcome is FileOutcome.Done or FileOutcome.Restored)

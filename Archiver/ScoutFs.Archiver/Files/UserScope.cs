@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Volumes;
+using static ScoutFs.AdminApi.ModeBits;
 
 namespace ScoutFs.Archiver.Files;
 
@@ -15,10 +16,6 @@ namespace ScoutFs.Archiver.Files;
 internal sealed record UserScope(
     uint Uid, IReadOnlyList<uint> Groups, IReadOnlyList<UserScope.Way> Sources, UserScope.Way? Target = null)
 {
-    private const uint SetUser = 0x800;
-    private const uint SetGroup = 0x400;
-    private const uint GroupAccess = 0x38;
-
     /// <summary>The records of an inode that the user sees. It sees none of one that was given away.</summary>
     public IReadOnlyList<InodeRecord> Filter(IReadOnlyList<InodeRecord> records) =>
         Sources.Any(way => way.Names.Count == 0 && way.Directory == records[0].Ino) ? records

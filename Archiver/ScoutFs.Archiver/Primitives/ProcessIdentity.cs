@@ -1,5 +1,6 @@
 using System;
 using System.Diagnostics;
+using System.IO;
 
 namespace ScoutFs.Archiver.Primitives;
 
@@ -15,6 +16,14 @@ internal sealed record ProcessIdentity(string Host, int Id, Func<int, bool> HasE
         try
         {
             Process.GetProcessById(id).Dispose();
+
+            // A zombie keeps its PID until its parent has noticed.
+            return OperatingSystem.IsLinux()
+                && File.ReadAllText($"/proc/{id}/stat").Split(") ")[^1] is ['Z', ..]
+                && Directory.GetDirectories($"/proc/{id}/task").Length == 1;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
             return false;
         }
         catch (ArgumentException)

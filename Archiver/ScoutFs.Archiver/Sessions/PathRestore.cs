@@ -200,10 +200,8 @@ internal sealed class PathRestore(
         var volume = session.Volume;
         if (User?.Target is var (directory, names))
         {
-            var rules = (await volume.GetNamesAsync(cancellationToken)).Local;
             ulong ino = names is [var name]
-                ? (await volume.ListDirectoryAsync(directory, cancellationToken)
-                    .FirstOrDefaultAsync(entry => rules.AreEqual(entry.Name, name), cancellationToken)).Ino
+                ? await volume.FindEntryAsync(directory, name, cancellationToken)
                 : directory;
             var found = ino == 0 ? null : await volume.FindInodeAsync(ino, cancellationToken);
             return names is [] ? (0, "", found) : (directory, names[0], found);

@@ -78,7 +78,7 @@ internal sealed class S3Store : IObjectStore
             configuration.RegionEndpoint = RegionEndpoint.GetBySystemName(place.Region);
         }
 
-        _client = new AmazonS3Client(credentials, configuration);
+        _client = new S3Client(credentials, configuration);
         _lifecycle = new S3Lifecycle(this, _client, place);
         _listings = new S3Listings(this, _client, place);
         Versions = new S3Versions(this, _client, place);

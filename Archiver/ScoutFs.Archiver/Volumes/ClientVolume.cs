@@ -337,6 +337,21 @@ internal sealed class ClientVolume : IArchiveVolume
         cancellationToken);
 
     /// <inheritdoc/>
+    public async Task<ulong> FindEntryAsync(ulong directory, string name, CancellationToken cancellationToken)
+    {
+        var rules = (await GetNamesAsync(cancellationToken)).Local;
+        string path = await ListPathsAsync(directory, cancellationToken) is [var above, ..] ? $"{above}/{name}" : name;
+        ulong ino = await Attempt.OrDefaultAsync(
+            () => RunAsync(_volume.FindVolumePathAsync(rules.ToShown(path), cancellationToken)),
+            VolumeCallException.IsOfInode);
+
+        // A rename may have given the path to another directory.
+        return ino != 0 && (await ListLinksAsync(ino, cancellationToken)).Any(link => link.Directory == directory)
+            ? ino
+            : 0;
+    }
+
+    /// <inheritdoc/>
     public IAsyncEnumerable<(ulong Ino, string Name, bool IsDirectory)> ListDirectoryAsync(
         ulong ino, CancellationToken cancellationToken) =>
         ListAsync(_volume.ListDirectoryAsync(ino, cancellationToken), cancellationToken)

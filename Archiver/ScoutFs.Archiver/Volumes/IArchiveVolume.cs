@@ -123,6 +123,10 @@ internal interface IArchiveVolume : IDisposable
     Task<IReadOnlyDictionary<ulong, VolumeCallException>> SetPinsAsync(
         IEnumerable<ulong> inos, bool isPinned, CancellationToken cancellationToken);
 
+    /// <summary>The inode that has a stored name in a directory, by the rules of the mount; 0 if there is none.
+    /// </summary>
+    Task<ulong> FindEntryAsync(ulong directory, string name, CancellationToken cancellationToken);
+
     /// <summary>Entries of a directory.</summary>
     IAsyncEnumerable<(ulong Ino, string Name, bool IsDirectory)> ListDirectoryAsync(
         ulong ino, CancellationToken cancellationToken);

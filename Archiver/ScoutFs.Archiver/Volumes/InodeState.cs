@@ -1,4 +1,5 @@
 using ScoutFs.Archiver.Format;
+using static ScoutFs.AdminApi.ModeBits;
 
 namespace ScoutFs.Archiver.Volumes;
 
@@ -7,11 +8,6 @@ internal sealed record InodeState
 {
     /// <summary>Inode number of the root directory.</summary>
     public const ulong RootIno = 1;
-
-    private const uint TypeMask = 0xf000;
-    private const uint FileType = 0x8000;
-    private const uint DirectoryType = 0x4000;
-    private const uint LinkType = 0xa000;
 
     /// <summary>Inode number.</summary>
     public required ulong Ino { get; init; }

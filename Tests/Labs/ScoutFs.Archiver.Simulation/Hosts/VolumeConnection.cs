@@ -169,6 +169,9 @@ internal sealed class VolumeConnection(Invocation command, string archive) : IAr
         },
         end);
 
+    public Task<ulong> FindEntryAsync(ulong directory, string name, CancellationToken end) => CallAsync(
+        () => _volume.List(Get(directory).Ino).FirstOrDefault(entry => entry.Name == name).Inode?.Ino ?? 0, end);
+
     public IAsyncEnumerable<(ulong Ino, string Name, bool IsDirectory)> ListDirectoryAsync(
         ulong ino, CancellationToken end) => StreamAsync(
         () => _volume.List(Get(ino).Ino).Select(entry => (entry.Inode.Ino, entry.Name, entry.Inode.State.IsDirectory)),

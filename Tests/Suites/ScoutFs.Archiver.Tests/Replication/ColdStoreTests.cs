@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
+using ScoutFs.Archiver.Releasing;
 using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
@@ -89,6 +90,26 @@ internal sealed class ColdStoreTests(bool hasContainers)
         site.Disks['a'].Freeze();
         _ = await site.ReleaseAsync();
         Assert.That(site.Volume.Read(10), Is.Not.Null);
+    }
+
+    // The notes of many files are found by one listing, which must not be older than their batch.
+    [Test]
+    public async Task Release_RightAfterAnotherProcessHasFoundDamage_DoesNotCountTheCopy()
+    {
+        var site = await BeginAsync("a");
+        ulong[] inos = [.. Enumerable.Sequence(20UL, 59UL, 1UL)];
+        Array.ForEach(inos, site.Write);
+        await site.ArchiveAsync();
+        var releaser = new SpaceReleaser(
+            site.Volume, SimulatedVolume.Fsid, site.Release, [], site.Contents, site.Report, site.Time);
+        await releaser.ReleaseNowAsync(await site.Volume.DescribeAsync(inos[..20], None), None);
+        Assert.That(site.Volume.Read(inos[0]), Is.Null);
+
+        await site.DamageAsync('a', inos[^1]);
+        await UnverifiedCopies.AddBadAsync(site.Disks['a'], (await site.CopyOfAsync(inos[^1])).Key, None);
+        site.Disks['a'].Freeze();
+        await releaser.ReleaseNowAsync(await site.Volume.DescribeAsync(inos[20..], None), None);
+        Assert.That(site.Volume.Read(inos[^1]), Is.Not.Null);
     }
 
     [Test]

@@ -540,6 +540,9 @@ internal sealed class SimulatedVolume : IArchiveVolume
                 _inodes[ino] = Touch(Get(ino) with { IsPinned = isPinned });
         }));
 
+    public async Task<ulong> FindEntryAsync(ulong directory, string name, CancellationToken end) =>
+        (await ListDirectoryAsync(directory, end).FirstOrDefaultAsync(entry => entry.Name == name, end)).Ino;
+
     public IAsyncEnumerable<(ulong Ino, string Name, bool IsDirectory)> ListDirectoryAsync(
         ulong ino, CancellationToken cancellationToken)
     {

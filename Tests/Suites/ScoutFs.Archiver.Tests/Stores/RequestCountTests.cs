@@ -40,6 +40,23 @@ internal sealed class RequestCountTests
     }
 
     [Test]
+    public async Task Upload_OfALargeBody_SignsItsMd5UnlessTheServiceRefuses([Values] bool refuses)
+    {
+        const string Unsigned = "UNSIGNED-PAYLOAD";
+        using var server = new ScriptedS3();
+        server.Respond = request =>
+            ScriptedS3.Response(refuses && request.Contains(Unsigned, StringComparison.Ordinal) ? 403 : 200, "");
+        using var store = server.OpenStore(TimeSpan.FromMinutes(1));
+        string text = new('x', S3Client.MinUnsignedBytes);
+        for (int i = 0; i < 3; i++)
+            await store.WriteTextAsync($"key{i}", text, None);
+        Assert.That(server.Requests, Has.Exactly(refuses ? 1 : 3).Contain(Unsigned));
+        Assert.That(server.Requests, Has.Exactly(refuses ? 4 : 3).Match("SignedHeaders=[^ ]*content-md5"));
+        Assert.That(server.Requests.Count(request => request.EndsWith(text, StringComparison.Ordinal)),
+            Is.EqualTo(server.Requests.Count));
+    }
+
+    [Test]
     public async Task Read_OfAWholeObject_AnswersItsAssessment([Values(0, 1, 2)] int wholeReads)
     {
         const string Tag = "\"one-1\"";

@@ -1,0 +1,23 @@
+using System;
+using System.Diagnostics;
+using System.Globalization;
+using NUnit.Framework;
+using ScoutFs.Archiver.Primitives;
+
+namespace ScoutFs.Archiver.Tests.Primitives;
+
+internal sealed class ProcessIdentityTests
+{
+    [Test]
+    public void Process_ThatItsParentHasNotReaped_HasExited()
+    {
+        Assert.That(ProcessIdentity.Current.HasExited(Environment.ProcessId), Is.False);
+        if (!OperatingSystem.IsLinux())
+            return;
+        using var parent = Process.Start(
+            new ProcessStartInfo("sh", ["-c", "sleep 0.2 & echo $!; exec sleep 20"]) { RedirectStandardOutput = true })!;
+        int child = int.Parse(parent.StandardOutput.ReadLine()!, CultureInfo.InvariantCulture);
+        Assert.That(() => ProcessIdentity.Current.HasExited(child), Is.True.After(10_000, 50));
+        parent.Kill();
+    }
+}
