@@ -660,6 +660,8 @@ internal sealed class ChangeArchiver(
         {
             case FileStep.Copy or FileStep.RecallAndCopy:
                 report.BytesCopied.Add((long)(member?.Bytes ?? 0));
+                if (member is null && file.Links is [var link, ..])
+                    SourceDirectory.Ino = link.Directory;
                 copy = member ?? await contents.CopyAsync(fsid, inode, progress, cancellationToken);
                 isMixed = copy is null;
                 if (isMixed && busy is not null)

@@ -18,8 +18,10 @@ namespace ScoutFs.Archiver.Commands;
 /// <summary><c>run</c>: the mover.</summary>
 internal static class RunCommand
 {
-    // Less than the 90 seconds after which systemd kills a service.
     private static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(1);
+
+    // A drive must finish its seek before it can be unlocked. The systemd unit allows longer.
+    private static readonly TimeSpan TapeStopTimeout = TimeSpan.FromMinutes(5);
 
     /// <summary>The command.</summary>
     public static Command Create(ArchiverHost host)
@@ -48,11 +50,14 @@ internal static class RunCommand
     /// </summary>
     /// <exception cref="StoreException">The work did not stop.</exception>
     internal static async Task RunUntilStoppedAsync(
-        Func<CancellationToken, Task> work, TimeProvider time, CancellationToken cancellationToken)
+        Func<CancellationToken, Task> work,
+        TimeProvider time,
+        CancellationToken cancellationToken,
+        bool hasTape = false)
     {
         var running = Task.Run(() => work(cancellationToken), CancellationToken.None);
         await running.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await running.WaitAsync(StopTimeout, time, CancellationToken.None)
+        await running.WaitAsync(hasTape ? TapeStopTimeout : StopTimeout, time, CancellationToken.None)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!running.IsCompleted)
             throw new StoreException("Exiting although a request to the store or the volume has not returned.");
@@ -116,7 +121,8 @@ internal static class RunCommand
                     ? session.Stores.Failures.TrackAsync(session.Volume, "run", () => RunOnceAsync(end))
                     : session.Tapes?.RunBesideAsync(own.RunAsync, report, end) ?? own.RunAsync(end),
                 host.Time,
-                cancellationToken);
+                cancellationToken,
+                hasTape: session.Tapes is not null);
 
             async Task<int> RunOnceAsync(CancellationToken end)
             {

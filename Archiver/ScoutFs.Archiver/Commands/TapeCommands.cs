@@ -1,6 +1,8 @@
 using System;
 using System.Collections.Generic;
 using System.CommandLine;
+using System.CommandLine.Parsing;
+using System.IO;
 using System.Linq;
 using System.Text.Json.Nodes;
 using System.Threading;
@@ -29,6 +31,8 @@ internal static class TapeCommands
     {
         TapeListCommands.CreateDiscover(host),
         TapeListCommands.CreateList(host),
+        TapeStateCommands.CreateDrives(host),
+        CreateTest(host),
         CreateJob(
             host,
             "label",
@@ -43,6 +47,8 @@ internal static class TapeCommands
             ("--evict", "Then remove the file data from the cache.")),
         CreateJob(host, "import", "Moves cartridges from the library's ports to slots.", null),
         CreateJob(host, "export", "Moves cartridges to ports, or ejects them.", ArgumentArity.OneOrMore),
+        CreateJob(host, "close", "Stops the writing to cartridges, which are still read.", ArgumentArity.OneOrMore),
+        CreateJob(host, "reopen", "Undoes \"close\".", ArgumentArity.OneOrMore),
         TapeListCommands.CreateFiles(host),
         TapeListCommands.CreateNeeded(host),
         CreateJob(host, "verify", "Reads cartridges, and compares all checksums.", ArgumentArity.OneOrMore),
@@ -53,6 +59,10 @@ internal static class TapeCommands
             "forget", "Gives up lost cartridges, so that their copies count as missing.", ArgumentArity.OneOrMore),
         CreateJob(
             host, "clean", "Cleans drives with a cartridge whose barcode begins with CLN.", ArgumentArity.ZeroOrMore),
+        CreateJob(host, "disable", "Empties drives, and stops their use on all nodes.", ArgumentArity.OneOrMore),
+        CreateJob(host, "enable", "Returns drives to use, and forgets their failures.", ArgumentArity.OneOrMore),
+        TapeStateCommands.CreateJobs(host),
+        CreateJob(host, "cancel", "Ends jobs that are running.", ArgumentArity.OneOrMore),
         CreateJob(
             host,
             "takeover",
@@ -86,12 +96,7 @@ internal static class TapeCommands
     {
         var barcodes = command.AddOperand<string[]>(
             "BARCODE", arity, arity.MinimumNumberOfValues > 0 ? "A cartridge." : "A cartridge. [default: all]");
-        barcodes.Validators.Add(result =>
-        {
-            foreach (var token in result.Tokens.Where(token => !TapeLabel.IsName(token.Value) || token.Value[0] == '-'))
-                result.AddError(
-                    $"'{token.Value}' is neither an option nor a barcode of up to 32 letters, digits, - and _.");
-        });
+        barcodes.Validators.Add(ValidateBarcodes);
         return barcodes;
     }
 
@@ -108,7 +113,12 @@ internal static class TapeCommands
     /// <summary>Runs a job with a progress line. Without a terminal, a line at intervals says what takes so long.
     /// </summary>
     public static Task ExecuteAsync(
-        ArchiverHost host, StoreSettings store, TapeJob job, Action<TapeJobReply.Result> finish, CancellationToken end)
+        ArchiverHost host,
+        StoreSettings store,
+        TapeJob job,
+        Action<TapeJobReply.Result> finish,
+        CancellationToken end,
+        bool detaches = false)
     {
         var (text, start, due) = ("starting", host.Time.GetTimestamp(), FirstNotice);
         return ProgressLine.RunAsync(
@@ -123,7 +133,17 @@ internal static class TapeCommands
                 write($"Still {text}.");
             },
             finish,
-            end));
+            end,
+            detaches));
+    }
+
+    private static void ValidateBarcodes(ArgumentResult result)
+    {
+        foreach (string word in result.Tokens.Select(token => token.Value))
+        {
+            if (!TapeLabel.IsName(word) || word[0] == '-')
+                result.AddError($"'{word}' is neither an option nor a barcode of up to 32 letters, digits, - and _.");
+        }
     }
 
     private static Command CreateJob(
@@ -131,32 +151,69 @@ internal static class TapeCommands
         string verb, string description, ArgumentArity? arity, (string Name, string Help)? flag = null)
     {
         var command = new ArchiverCommand(host, verb, description);
-        bool takesDrives = verb is "clean" or "takeover";
-        var operands = arity is null ? null
-            : takesDrives ? command.AddOperand<string[]>("DRIVE", arity.Value, "As in tape.drives. [default: all]")
-            : AddBarcodes(command, arity.Value);
-        if (takesDrives)
+        bool takesBarcodes = verb is not ("clean" or "takeover" or "disable" or "enable" or "cancel");
+        var operands = arity is not { } count ? null
+            : takesBarcodes ? AddBarcodes(command, count)
+            : verb == "cancel" ? command.AddOperand<string[]>("JOB", count, "An ID from \"tape jobs\".")
+            : command.AddOperand<string[]>(
+                "DRIVE", count, "As in tape.drives." + (count.MinimumNumberOfValues > 0 ? "" : " [default: all]"));
+        if (!takesBarcodes)
             ArchiverCommand.ValidatePaths(operands!);
         var option = flag is var (name, help) ? command.AddFlag(name, help) : null;
         var erase = verb != "label" ? null
             : command.AddValue<string?>("--erase-store", "ID", "Destroy data of the tape store with this ID.");
+        var detach = !new TapeJob(verb, []).IsLong ? null
+            : command.AddFlag("--detach", "Return when the running archiver has begun the job.");
+        return WithJob(host, command, detach, null, parse => new TapeJob(
+            verb,
+            [.. (operands is null ? [] : parse.GetValue(operands) ?? [])
+                .Select(one => takesBarcodes ? one.ToUpperInvariant() : one).Distinct()],
+            option is not null && parse.GetValue(option),
+            erase is null ? null : parse.GetValue(erase)));
+    }
+
+    private static Command CreateTest(ArchiverHost host)
+    {
+        var command = new ArchiverCommand(
+            host, "test", "Tests the drives and the library with a blank cartridge, which counts as blank afterwards.");
+        var barcode = command.AddOperand<string>("BARCODE", ArgumentArity.ExactlyOne, "A blank cartridge.");
+        barcode.Validators.Add(ValidateBarcodes);
+        var drives = command.AddValue<string[]>("--drive", "DRIVE", "As in tape.drives. [default: all]");
+        var megabytes = command.AddValue<int?>("--megabytes", "N", "What each drive writes. [default: 1024]");
+        megabytes.Validators.Add(result =>
+        {
+            if (result.Tokens is [var token] && (!int.TryParse(token.Value, out int count) || count is < 1 or > 100_000))
+                result.AddError("--megabytes must be a number from 1 to 100000.");
+        });
+        var trace = command.AddValue<string?>("--trace", "FILE", "Write all SCSI commands to this new file.");
+        return WithJob(host, command, null, trace, parse =>
+            new TapeJob("test", [parse.GetRequiredValue(barcode).ToUpperInvariant()])
+            {
+                Drives = parse.GetValue(drives),
+                Bytes = (long)(parse.GetValue(megabytes) ?? 1024) << 20,
+            });
+    }
+
+    private static Command WithJob(
+        ArchiverHost host,
+        ArchiverCommand command,
+        Option<bool>? detach,
+        Option<string?>? trace,
+        Func<ParseResult, TapeJob> makeJob)
+    {
         var (only, json) = AddCommon(command);
         return command.WithStores(async (tracked, parse, end) =>
         {
-            var stores = Choose(command.ReadSettings(parse), parse.GetValue(only));
-            if (stores.Count > 1 && verb is not ("flush" or "import"))
+            var (stores, job) = (Choose(command.ReadSettings(parse), parse.GetValue(only)), makeJob(parse));
+            if (stores.Count > 1 && job.Verb is not ("flush" or "import"))
                 throw new NodeException("There are several tape stores. Choose one with --store.", ExitCodes.Usage);
-            string[] subjects = operands is null ? [] : parse.GetValue(operands) ?? [];
-            var job = new TapeJob(
-                verb,
-                [.. subjects.Select(one => takesDrives ? one : one.ToUpperInvariant()).Distinct()],
-                option is not null && parse.GetValue(option),
-                erase is null ? null : parse.GetValue(erase));
-            bool isOk = true;
+            await using var traced = trace is not null && parse.GetValue(trace) is { } file ? CreateTrace(file) : null;
+            bool isOk = true, detaches = detach is not null && parse.GetValue(detach);
             foreach (var store in stores)
             {
                 var failure = await Attempt.CatchAsync(
-                    () => ExecuteAsync(host, store, job, result => Print(store, result), end), TapePool.IsFailure);
+                    () => ExecuteAsync(host, store, job, result => Print(store, result), end, detaches),
+                    TapePool.IsFailure);
                 if (failure is not null)
                     Print(store, TapeJobReply.Result.Of("", failure));
             }
@@ -175,6 +232,7 @@ internal static class TapeCommands
                 };
                 string subject = result.Subject is "" ? $"Store \"{store.Name}\"" : result.Subject;
                 string text = $"{subject}: {result.Message}";
+                traced?.Write($"# {text}\n{result.Trace}");
                 if (result.IsFault)
                     tracked.NoteMoverFailure(store, text);
                 if (parse.GetValue(json))
@@ -183,5 +241,19 @@ internal static class TapeCommands
                     (result.IsOk ? Console.Out : Console.Error).WriteLine(NameText.Escape(text));
             }
         });
+    }
+
+    private static StreamWriter CreateTrace(string file)
+    {
+        try
+        {
+            var writer = new StreamWriter(new FileStream(file, FileMode.CreateNew, FileAccess.Write));
+            writer.Write("# Each command has its start and duration in seconds, its repetitions, and its device.\n");
+            return writer;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw new NodeException($"Cannot create the trace: {exception.Message} Name a new file.", ExitCodes.Usage);
+        }
     }
 }

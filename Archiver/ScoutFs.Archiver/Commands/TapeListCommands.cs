@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.CommandLine;
+using System.Globalization;
 using System.IO;
 using System.Linq;
 using System.Text.Json.Nodes;
@@ -194,7 +195,8 @@ internal static class TapeListCommands
         });
     }
 
-    private static void Print(bool isJson, JsonObject json, string text) =>
+    /// <summary>Prints a line in one of its two forms.</summary>
+    public static void Print(bool isJson, JsonObject json, string text) =>
         Console.WriteLine(isJson ? json.ToJsonString() : NameText.Escape(text.TrimEnd()));
 
     private static FileLocating MakeLocating(
@@ -233,6 +235,7 @@ internal static class TapeListCommands
                 ["live_bytes"] = live,
                 ["worm"] = known is { IsWorm: true },
                 ["note"] = note,
+                ["verified"] = known?.VerifiedAt?.ToString("u", CultureInfo.InvariantCulture),
             };
             string size = known is null ? "" : ByteText.Of(
                 known.Bytes) + (live is { } bytes ? $", {ByteText.Of(bytes)} needed" : "");

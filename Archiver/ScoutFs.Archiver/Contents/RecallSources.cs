@@ -62,15 +62,15 @@ internal sealed class RecallSources(ContentsArchive first)
             _stores.Damage.Suspect(ino, copy);
 
         // The read after the restore may not reach the damaged copy again. A missing one may only await replication.
-        async Task RestoreAsync(ArchiveStore cold)
+        async Task RestoreAsync(ArchiveStore cold, StoreException cause)
         {
-            if (AvoidsFees && !cold.IsTape)
+            if (AvoidsFees && cause.RetryAfter is null)
                 return;
             await _contents[cold].RequestRestoreAsync(copy, cancellationToken);
             foreach (var store in failed)
             {
                 if (await Attempt.OrDefaultAsync(
-                    () => _contents[store].IsThereAsync(copy, cancellationToken), cause => cause is StoreException))
+                    () => _contents[store].IsThereAsync(copy, cancellationToken), fault => fault is StoreException))
                     _stores.Damage.Suspect(ino, copy);
             }
         }

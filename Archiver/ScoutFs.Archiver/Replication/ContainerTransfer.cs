@@ -185,7 +185,9 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
         try
         {
             var (source, lost) = await ArchiveReader.ReadAsync(
-                own is null ? _sources : [target], ListLostAsync, store => RestoreAsync(store, cancellationToken));
+                own is null ? _sources : [target],
+                ListLostAsync,
+                (store, cold) => RestoreAsync(store, cold, cancellationToken));
             if (source == target || lost.Count == members.Count
                 || await new ContainerStore(source).FindCurrentAsync(container, cancellationToken) is not { } current)
                 return lost;
@@ -240,11 +242,12 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
         ContainerCursors cursors, CopyRecord member, CancellationToken cancellationToken) => ArchiveReader.ReadAsync(
         _sources,
         store => cursors.In(store).ReadAsync(member, cancellationToken),
-        store => RestoreAsync(store, cancellationToken));
+        (store, cold) => RestoreAsync(store, cold, cancellationToken));
 
-    private async Task RestoreAsync(ArchiveStore store, CancellationToken cancellationToken)
+    private async Task RestoreAsync(ArchiveStore store, StoreException cold, CancellationToken cancellationToken)
     {
-        if (await new ContainerStore(store).FindCurrentAsync(container, cancellationToken) is { } current)
+        if (await new ContainerStore(store).FindCurrentAsync(container, cancellationToken) is { } current
+            && store.TryBeginRestore(container, current.Bytes, cold))
             await store.RequestRestoreAsync(current.Key, cancellationToken);
     }
 }

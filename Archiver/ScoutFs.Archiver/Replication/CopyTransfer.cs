@@ -37,7 +37,10 @@ internal sealed class CopyTransfer(ContentsArchive contents, bool readsBack)
         {
             try
             {
-                return await CopyOnceAsync(target, copies, cancellationToken);
+                var lost = await CopyOnceAsync(target, copies, cancellationToken);
+                foreach (var store in target.Set.All)
+                    store.EndRestore(copies[0].Key);
+                return lost;
             }
             catch (StoreException exception)
                 when (exception is { RetryAfter: not null, NeedsOperator: false } && target.Set.WaitForTape is { } wait)
@@ -116,7 +119,10 @@ internal sealed class CopyTransfer(ContentsArchive contents, bool readsBack)
 
         return [];
 
-        Task RestoreAsync(ArchiveStore store) => contents.ForStore(store).RequestRestoreAsync(copy, cancellationToken);
+        Task RestoreAsync(ArchiveStore store, StoreException cold) =>
+            store.TryBeginRestore(copy.Key, (long)copy.Bytes, cold)
+                ? contents.ForStore(store).RequestRestoreAsync(copy, cancellationToken)
+                : Task.CompletedTask;
 
         async Task<IReadOnlyList<ContentsPiece>> ReadOtherMapAsync(ArchiveStore store)
         {

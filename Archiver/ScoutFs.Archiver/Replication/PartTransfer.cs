@@ -76,7 +76,9 @@ internal sealed class PartTransfer(
             {
                 try
                 {
-                    foreach (var file in await CopyDataAsync(target, files, cancellation))
+                    SourceDirectory.Ino = files[0].Copy.IsMember ? 0 : files[0].Directory;
+                    foreach (var file in await CopyDataAsync(
+                        target, files.ConvertAll(file => (file.Ino, file.Copy)), cancellation))
                         lost.Enqueue(file);
                 }
                 catch (StoreException exception) when (exception.IsCold || failures.Count < MaxFailures)
@@ -108,7 +110,7 @@ internal sealed class PartTransfer(
         }
     }
 
-    private static IAsyncEnumerable<(ulong Ino, CopyRecord Copy)> ListNewAsync(
+    private static IAsyncEnumerable<(ulong Ino, CopyRecord Copy, ulong Directory)> ListNewAsync(
         ArchiveStore source,
         string part,
         ArchiveStore target,
@@ -118,7 +120,8 @@ internal sealed class PartTransfer(
             inode.Records.Select(record => record.Copy).Except(inode.Known.Select(record => record.Copy))
                 .OfType<CopyRecord>()
                 .Where(copy => StoreKeys.IsOfContents(copy.Key))
-                .Select(copy => (inode.Records[0].Ino, copy)));
+                .Select(copy =>
+                    (inode.Records[0].Ino, copy, inode.Records[^1].Links is [var link, ..] ? link.Directory : 0)));
 
     // A slow cleaning or merge brings back records that a faster cleaning has dropped, together with their copies. The
     // part of that cleaning has a later state of the inode, and does not name the copy.

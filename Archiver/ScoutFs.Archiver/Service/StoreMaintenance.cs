@@ -123,6 +123,7 @@ internal sealed class StoreMaintenance(
             if (copied?.SequenceEqual(parts) == true && time.GetElapsedTime(compared) < CompareInterval)
                 continue;
             bool isOwnOnly = copied is not null && time.GetElapsedTime(comparedAll) < AllVolumesInterval;
+            long before = joined.Replicator.ObjectCount;
 
             // The leader copies whatever is left after its own share, and only it deletes.
             string? fault = shards().Count < ShardAssignment.Count
@@ -144,7 +145,11 @@ internal sealed class StoreMaintenance(
             }
 
             report.Warn(Replicator.Describe(replica, fault));
-            delay = delay * 2 < MaxBackoff ? delay * 2 : MaxBackoff;
+
+            // A cold source delivers its data in portions.
+            delay = joined.Replicator.ObjectCount > before ? PollInterval
+                : delay * 2 < MaxBackoff ? delay * 2
+                : MaxBackoff;
         }
     }
 

@@ -64,7 +64,8 @@ internal class ArchiverHost
     /// <summary>The same, with a watchdog that also sees the requests for its keys.</summary>
     public IObjectStore OpenStore(StoreSettings settings, StoreWatchdog? watchdog)
     {
-        var store = settings.Tape is { } tape ? new TapeStore(OpenMedium(settings), tape.Delay, Time)
+        var store = settings.Tape is { } tape
+            ? new TapeStore(OpenMedium(settings), tape.Delay, Time) { HasScratchPool = tape.Scratch.Count > 0 }
             : settings.IsDirectory ? OpenMedium(settings)
             : new ColdMetadataStore(OpenMedium(settings), Time);
         if (watchdog is not null)

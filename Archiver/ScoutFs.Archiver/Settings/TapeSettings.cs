@@ -19,6 +19,21 @@ internal sealed record TapeSettings(string? Changer, IReadOnlyList<string> Drive
     /// <summary>The length after which a bundle ends.</summary>
     public long BundleBytes { get; init; } = 8L << 30;
 
+    /// <summary>The most that is written between two flushes of a drive, and then read back in one pass.</summary>
+    public long TurnBytes { get; init; } = 256L << 30;
+
+    /// <summary>The least for which a further drive is used. It grows with the time that a mount takes.</summary>
+    public long StreamBytes { get; init; } = 16 << 20;
+
+    /// <summary>The most drives that write at a time.</summary>
+    public int MaxWriters { get; init; } = 1000;
+
+    /// <summary>How often each cartridge is verified; zero: never.</summary>
+    public TimeSpan VerifyEvery { get; init; } = TimeSpan.FromDays(365);
+
+    /// <summary>Patterns of the barcodes that the mover may label if their cartridges are blank.</summary>
+    public IReadOnlyList<string> Scratch { get; init; } = [];
+
     /// <summary>The administrator loads encryption keys into the drives, so the mover does not remove them.</summary>
     public bool KeepsDriveKeys { get; init; }
 
@@ -28,12 +43,16 @@ internal sealed record TapeSettings(string? Changer, IReadOnlyList<string> Drive
         string changer = reader.Text($"{key}:changer", "");
         var tape = new TapeSettings(changer.Length > 0 ? changer : null, reader.Texts($"{key}:drives"));
         ulong? size = reader.Size($"{key}:cacheSize");
-        int? delay = reader.Text(
-            $"{key}:delaySeconds", "") is "" ? null : reader.Number($"{key}:delaySeconds", 0, 604_800);
+        int? delay = Number("delaySeconds", 0, 604_800), writers = Number("maxWriters", 1, 1000);
+        int? days = Number("verifyDays", 0, 36_500);
+        var scratch = reader.Texts($"{key}:scratch");
         bool keepsKeys = reader.Text($"{key}:keepDriveKeys", "") is not ""
             && reader.Choice($"{key}:keepDriveKeys", ("true", true), ("false", false));
-        if (tape is { Changer: null, Drives: [] } && size is null && delay is null && !keepsKeys)
+        if (tape is { Changer: null, Drives: [] } && size is null && (delay ?? writers ?? days) is null && !keepsKeys
+            && scratch is [])
             return null;
+        if (changer is "" && scratch is not [])
+            throw reader.Refusal($"{key}:scratch", "a scratch pool needs a changer");
         if (tape.Drives is [] || tape.Drives.Any(string.IsNullOrWhiteSpace))
             throw reader.Refusal(
                 $"{key}:drives", "it must name the drives. \"scoutfs-archiver tape discover\" lists them");
@@ -46,6 +65,12 @@ internal sealed record TapeSettings(string? Changer, IReadOnlyList<string> Drive
                 KeepsDriveKeys = keepsKeys,
                 CacheBytes = (long?)size ?? tape.CacheBytes,
                 Delay = delay is { } seconds ? TimeSpan.FromSeconds(seconds) : tape.Delay,
+                MaxWriters = writers ?? tape.MaxWriters,
+                VerifyEvery = days is { } count ? TimeSpan.FromDays(count) : tape.VerifyEvery,
+                Scratch = scratch,
             };
+
+        int? Number(string name, int min, int max) =>
+            reader.Text($"{key}:{name}", "") is "" ? null : reader.Number($"{key}:{name}", min, max);
     }
 }

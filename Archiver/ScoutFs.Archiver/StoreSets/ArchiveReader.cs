@@ -33,7 +33,9 @@ internal static class ArchiveReader
     /// <exception cref="DamagedCopyException">The copy is missing or damaged in every store.</exception>
     /// <exception cref="StoreException">A store that may have it is cold or unavailable.</exception>
     public static async Task<T> ReadAsync<T>(
-        IEnumerable<ArchiveStore> stores, Func<ArchiveStore, Task<T>> read, Func<ArchiveStore, Task>? restore = null)
+        IEnumerable<ArchiveStore> stores,
+        Func<ArchiveStore, Task<T>> read,
+        Func<ArchiveStore, StoreException, Task>? restore = null)
     {
         var failures = new List<(ArchiveStore Store, Exception Cause)>();
         foreach (var store in stores)
@@ -55,7 +57,7 @@ internal static class ArchiveReader
             .Where(failure => failure.Cause is { IsCold: true })
             .OrderBy(failure => (failure.Cause!.NeedsOperator, failure.Cause.RetryAfter is null)).FirstOrDefault();
         if (cold is not null && restore is not null)
-            await restore(cold);
+            await restore(cold, wait!);
 
         // The successor of a removed store may have the object, so readers wait for the new configuration.
         bool isLost = failures.TrueForAll(failure => IsLoss(failure.Cause));

@@ -13,12 +13,15 @@ namespace ScoutFs.Archiver.StoreSets;
 /// <summary>One store of a <see cref="StoreSet"/>, within its bandwidth limit. Thread-safe.</summary>
 internal sealed class ArchiveStore : ArchiveView
 {
+    private const int MaxCopyRestores = 200_000;
+
     private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(30);
 
     private readonly StoreConnection _store;
     private readonly SegmentedStore _unthrottled;
     private readonly IObjectStore _background;
     private readonly StoreWatchdog _watchdog;
+    private readonly PendingRestores? _copyRestores;
     private readonly TimeProvider _time;
     private readonly Lock _lock = new();
     private volatile string? _fault;
@@ -34,7 +37,11 @@ internal sealed class ArchiveStore : ArchiveView
     {
         (Label, _store, _time) = (label, store, set.Time);
         (IsTape, CacheBytes) = (settings.Tape is not null, settings.Tape?.CacheBytes ?? long.MaxValue);
-        Restores = new PendingRestores(_time, IsTape);
+
+        // The slowest restore takes two days. A tape mover drops requests that are not repeated.
+        var lifetime = IsTape ? TimeSpan.FromMinutes(1) : TimeSpan.FromDays(2);
+        Restores = new PendingRestores(_time, lifetime);
+        _copyRestores = IsTape ? new PendingRestores(_time, lifetime, CacheBytes / 4) : null;
         (IsCold, MayBeCold) = (settings.IsCold, settings.IsCold || IsTape || !settings.IsDirectory);
         var limit = settings.BytesPerSecond == 0 ? null : new BandwidthLimit(settings.BytesPerSecond, _time);
         _watchdog = new StoreWatchdog(store.Name, () => CheckAsync(CancellationToken.None), _time)
@@ -182,6 +189,20 @@ internal sealed class ArchiveStore : ArchiveView
         await _unthrottled.AssessAsync(key, cancellationToken) is { } found
             ? found with { IsCold = IsCold || found.IsCold }
             : null;
+
+    /// <summary>Whether the restore of an object that is to be copied may be requested now. A cache holds what is
+    /// restored, so the requests run ahead of the copying by only a part of its size.</summary>
+    /// <param name="key">The object.</param>
+    /// <param name="bytes">Its length.</param>
+    /// <param name="cold">Why it could not be read. One request is enough for all that wait for the same person.
+    /// </param>
+    public bool TryBeginRestore(string key, long bytes, StoreException cold) => _copyRestores is null
+        || (cold.NeedsOperator
+            ? _copyRestores.TryAdd(cold.Message, 0)
+            : _copyRestores.TryAdd(key, Math.Max(bytes, CacheBytes / MaxCopyRestores)));
+
+    /// <summary>Notes that such an object was copied.</summary>
+    public void EndRestore(string key) => _copyRestores?.Remove(key);
 
     /// <inheritdoc/>
     public override async Task<IReadOnlyList<string>> LocateAsync(string key, CancellationToken cancellationToken) =>

@@ -1,34 +1,38 @@
 using System;
 using System.Collections.Generic;
-using System.Linq;
 using System.Threading;
 
 namespace ScoutFs.Archiver.StoreSets;
 
-/// <summary>The cold objects of one store whose restore was requested so that a release can verify them. Thread-safe.
-/// </summary>
-/// <remarks>While no copy counts, a release pass examines every candidate. It must not restore them all.</remarks>
-internal sealed class PendingRestores(TimeProvider time, bool isTape = false)
+/// <summary>The cold objects of one store whose restore some work has requested, up to a limit. Thread-safe.</summary>
+/// <remarks>Releases and replication examine every candidate. They must not have them all restored at once.</remarks>
+/// <param name="time">The clock.</param>
+/// <param name="lifetime">After this time a request is repeated.</param>
+/// <param name="limit">No object is added while the weights add up to this.</param>
+internal sealed class PendingRestores(TimeProvider time, TimeSpan lifetime, long limit = PendingRestores.MaxCount)
 {
-    /// <summary>How many may be pending.</summary>
+    /// <summary>How many may be pending for releases.</summary>
     public const int MaxCount = 1000;
-
-    // The slowest restore takes two days. A tape mover drops requests that are not repeated.
-    private readonly TimeSpan _lifetime = isTape ? TimeSpan.FromMinutes(1) : TimeSpan.FromDays(2);
 
     private readonly Lock _lock = new();
 
-    // Guarded by _lock. When each was requested.
-    private readonly Dictionary<string, long> _requests = new(StringComparer.Ordinal);
+    // All guarded by _lock. The oldest request is first.
+    private readonly LinkedList<(string Key, long Weight, long At)> _requests = new();
+    private readonly Dictionary<string, LinkedListNode<(string Key, long Weight, long At)>> _byKey = [];
+    private long _total;
 
-    /// <summary>Adds an object, unless it is pending or too many others are.</summary>
-    public bool TryAdd(string key)
+    /// <summary>Adds an object, unless it is pending or too much else is. One without weight always fits.</summary>
+    public bool TryAdd(string key, long weight = 1)
     {
         lock (_lock)
         {
-            foreach (var expired in _requests.Where(one => time.GetElapsedTime(one.Value) > _lifetime).ToList())
-                _ = _requests.Remove(expired.Key);
-            return _requests.Count < MaxCount && _requests.TryAdd(key, time.GetTimestamp());
+            while (_requests.First?.Value is var (oldest, _, at) && time.GetElapsedTime(at) > lifetime)
+                Remove(oldest);
+            if ((weight > 0 && _total >= limit) || _byKey.ContainsKey(key))
+                return false;
+            _byKey[key] = _requests.AddLast((key, weight, time.GetTimestamp()));
+            _total += weight;
+            return true;
         }
     }
 
@@ -36,6 +40,11 @@ internal sealed class PendingRestores(TimeProvider time, bool isTape = false)
     public void Remove(string key)
     {
         lock (_lock)
-            _ = _requests.Remove(key);
+        {
+            if (!_byKey.Remove(key, out var request))
+                return;
+            _requests.Remove(request);
+            _total -= request.Value.Weight;
+        }
     }
 }

@@ -73,10 +73,10 @@ internal sealed class CacheRecovery(TapePool pool)
         {
             await tape.IdentifyAsync();
             (label, isWorm) = (tape.Label, tape.Medium.IsWorm);
-            if (label is not null && (id is null ? isNamed || label.StoreName == pool.Name : label.Store == id))
+            if (label is { IsOfTest: false } && (id is null ? isNamed || label.StoreName == pool.Name : label.Store == id))
                 return;
-            string text = label is null
-                ? $"It is {$"{tape.Content}".ToLowerInvariant()}."
+            string text = label is null ? $"It is {$"{tape.Content}".ToLowerInvariant()}."
+                : label.IsOfTest ? "It has only the data of \"tape test\"."
                 : $"It belongs to another store: \"{label.StoreName}\", with the ID {label.Store}.";
             if (isRecovering && label?.StoreName == pool.Name)
                 throw TapePool.Refusal($"{text} To recover that one, empty the cache, and scan this cartridge first.");
@@ -163,7 +163,7 @@ internal sealed class CacheRecovery(TapePool pool)
             var now = scanned.Find(one => one.Barcode == old.Barcode && one.Label.Sequence >= old.Label.Sequence);
             var state = old.State == CartridgeState.Full ? old.State : CartridgeState.Closed;
             if (now?.Label == old.Label && old.State != CartridgeState.Open)
-                _ = await pool.UpdateAsync(old.Barcode, one => one.Close(state, old.Note), end);
+                _ = await pool.UpdateAsync(old.Barcode, one => Inherit(one.Close(state, old.Note)), end);
 
             // Its scan has trusted the headers.
             if (now?.Label == old.Label && old.HadReadError)
@@ -171,6 +171,8 @@ internal sealed class CacheRecovery(TapePool pool)
             if (old.State is not (CartridgeState.Empty or CartridgeState.Lost)
                 && (now is null || (now.Label == old.Label && now.LastFile < old.LastFile)))
                 missing.Add(old);
+
+            Cartridge Inherit(Cartridge one) => one with { IsSealed = old.IsSealed, VerifiedAt = old.VerifiedAt };
         }
 
         return missing;

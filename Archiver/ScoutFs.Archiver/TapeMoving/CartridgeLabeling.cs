@@ -41,6 +41,7 @@ internal sealed class CartridgeLabeling(TapePool pool)
 
         string? WhyNot(MountedTape tape) => tape switch
         {
+            { Label.IsOfTest: true } => null,
             { Label: { } old } when used.Exists(
                 one => one.Barcode == old.Barcode && (one.Label.Store is "" || one.Label.Store == old.Store)) =>
                 $"The cartridge is {old.Barcode}, which this store uses. Nothing was written.",
@@ -55,6 +56,20 @@ internal sealed class CartridgeLabeling(TapePool pool)
                 "The drive cannot read it, so it may have data. Clean the drive. To destroy any data, add --force.",
             _ => null,
         };
+    }
+
+    /// <summary>Gives a blank cartridge, or one of an earlier test, the label of a test.</summary>
+    public async Task<TapeLabel> LabelForTestAsync(MountedTape tape, string barcode, CancellationToken end)
+    {
+        var label = new TapeLabel(
+            TapeLabel.TestStore, TapeLabel.TestStore, barcode, $"{UniqueIds.New():n}", await pool.NextSequenceAsync(end));
+        await tape.RelabelAsync(label, () => tape switch
+        {
+            { Medium.IsWorm: true } => $"{barcode} is a WORM cartridge. The test needs an ordinary one.",
+            { Content: TapeContent.Blank } or { Label.IsOfTest: true } => null,
+            _ => $"{barcode} is not blank, but {$"{tape.Content}".ToLowerInvariant()}. Nothing was written.",
+        });
+        return label;
     }
 
     /// <summary>Erases a repacked cartridge, after all that is needed of it was read from other cartridges.</summary>

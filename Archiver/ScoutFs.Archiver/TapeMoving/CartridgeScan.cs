@@ -23,10 +23,27 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
 
     // The files that the tape's last header vouches for.
     private Cartridge _vouched = cartridge with { Verified = [] };
-    private Cartridge _found = cartridge with { Verified = [], Bytes = 0, Checkpoint = null };
+    private Cartridge _found = cartridge with { Verified = [], Bytes = 0, Checkpoint = null, Doubt = null };
     private bool _hasFaults;
 
+    private bool IsBackground { get; init; }
+
     private TapeCache Cache => pool.Cache;
+
+    /// <summary>Reads all of a cartridge, which the caller has marked as busy, and returns a summary.</summary>
+    public static async Task<string> VerifyAsync(TapePool pool, string barcode, bool isBackground, CancellationToken end)
+    {
+        _ = await pool.Cache.RequireStoreIdAsync(end);
+        _ = await pool.RequireAsync(barcode, end);
+
+        // A write that is in progress ends first.
+        await pool.UseAsync(barcode, "identifying", (tape, _) => tape.IdentifyAsync(), end);
+        var cartridge = await pool.RequireAsync(barcode, end);
+        return await new CartridgeScan(pool, cartridge, isThorough: true, isRecovering: false)
+        {
+            IsBackground = isBackground,
+        }.RunAsync(end);
+    }
 
     /// <summary>Scans, and returns a summary.</summary>
     /// <exception cref="TapeException">Data is lost. All the rest is recorded.</exception>
@@ -38,8 +55,12 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
             _ = await pool.WalkAsync(
                 barcode, "listing", (_, _, bundle) => Task.FromResult(NoteHeader(bundle)), null, end);
         int last = await pool.WalkAsync(
-            barcode, isThorough ? "verifying" : "scanning", (tape, file, bundle) =>
-                VisitAsync(tape, file, bundle, end), null, end);
+            barcode,
+            isThorough ? "verifying" : "scanning",
+            (tape, file, bundle) => VisitAsync(tape, file, bundle, end),
+            null,
+            end,
+            IsBackground);
         _hasFaults |= last != _found.LastFile;
         for (int file = last + 1; file <= cartridge.LastFile; file++)
         {
@@ -60,19 +81,21 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
         {
             CartridgeState.Full or CartridgeState.Draining or CartridgeState.Empty => cartridge.State,
             CartridgeState.Closed or CartridgeState.Suspect when !isThorough => cartridge.State,
-            _ => _hasFaults ? CartridgeState.Closed : CartridgeState.Open,
+            _ => _hasFaults || cartridge.IsSealed ? CartridgeState.Closed : CartridgeState.Open,
         };
         _ = await pool.UpdateAsync(
             barcode,
             one => _found with
             {
                 State = state,
+                VerifiedAt = isThorough ? pool.Time.GetUtcNow() : one.VerifiedAt,
                 HadReadError = one.HadReadError || _found.HadReadError,
                 UnknownFiles = unaccounted is [] ? null : unaccounted,
                 Sequence = Math.Max(one.Sequence, _found.Sequence),
                 IsDamaged = lostCount > 0 || (!isThorough && one.IsDamaged),
-                Note = _hasFaults ? "It has missing, foreign or unreadable files." : isThorough
-                    || state != cartridge.State ? null : one.Note,
+                Note = _hasFaults ? "It has missing, foreign or unreadable files."
+                    : (isThorough && !one.IsSealed) || state != cartridge.State ? null
+                    : one.Note,
             },
             end);
 
@@ -150,7 +173,7 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
 
         // A file that the drive can read, and that is no bundle, has none of the store's data.
         if (members is null
-            && (MayHaveData(file) || !await tape.TwiceAsync(async () => !await tape.EndsBeforeAsync(file))))
+            && (MayHaveData(file) || !await tape.TwiceAsync((file, 0), async () => !await tape.EndsBeforeAsync(file))))
             _unknownFiles.Add(file);
         foreach (var member in members ?? [])
         {
@@ -169,6 +192,7 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
     private async Task AdoptLostAsync(TapePlace place, CancellationToken end)
     {
         var entry = place.Member.Entry;
+        using var held = await pool.Adopting.EnterAsync(entry.Key, end);
         if (TapeKeys.IsVersioned(entry.Key) && await Cache.FindPlaceAsync(entry.Version, end) is null
             && !await Cache.IsDeadAsync(entry, end))
         {
@@ -186,6 +210,7 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
     private async Task AdoptAsync(TapePlace place, bool wasRead, CancellationToken end)
     {
         var entry = place.Member.Entry;
+        using var held = await pool.Adopting.EnterAsync(entry.Key, end);
         bool isVersioned = TapeKeys.IsVersioned(entry.Key);
         if (isVersioned ? await IsBuriedAsync(entry, end) : !isRecovering)
             return;

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.TapeStores;
 using ScoutFs.Platform.Text;
@@ -12,26 +13,38 @@ using ScoutFs.Tape.Libraries;
 namespace ScoutFs.Archiver.TapeMoving;
 
 /// <summary>Does what the tape commands ask for. Thread-safe.</summary>
-internal sealed class JobRunner(TapePool pool, TapeWriter writer, CacheEvictor evictor, UnfencedMovers unfenced)
+internal sealed class JobRunner(
+    TapePool pool, TapeWriter writer, CacheEvictor evictor, CartridgeUpkeep upkeep, UnfencedMovers unfenced)
 {
+    private const string ClosedByHand = "An administrator has closed it.";
+
     private readonly CacheRecovery _recovery = new(pool);
     private readonly CartridgeLabeling _labeling = new(pool);
     private readonly CartridgeRepack _repack = new(pool, writer, evictor);
 
     /// <summary>Runs a job. The failure of one cartridge does not stop the others.</summary>
-    public async Task RunAsync(TapeJob job, Action<TapeJobReply.Result> report, CancellationToken end)
+    /// <param name="job">The job.</param>
+    /// <param name="done">The subjects that an earlier mover has finished.</param>
+    /// <param name="report">Receives the results, from any thread.</param>
+    /// <param name="end">Cancels the job.</param>
+    public async Task RunAsync(
+        TapeJob job, IReadOnlyList<string> done, Action<TapeJobReply.Result> report, CancellationToken end)
     {
         bool hasFailed = false;
         await ReportAsync("", async () =>
         {
-            if (job.Verb != "takeover")
+            if (job.Verb is not ("takeover" or "disable" or "enable" or "close" or "reopen"))
             {
+                await pool.Lender.RefreshAsync(end);
                 await pool.Library.ClaimDrivesAsync(end);
                 await pool.Library.RefreshAsync(expectsChange: true, end);
             }
 
-            foreach (string subject in await ListSubjectsAsync(job, end))
-                await ReportAsync(subject, () => RunExclusiveAsync(job, subject, end));
+            int count = job.Verb is "label" or "verify" or "scan" or "recover" ? pool.Library.LocalCount : 1;
+            await Parallel.ForEachAsync(
+                (await ListSubjectsAsync(job, end)).Except(done),
+                Concurrency.Of(Math.Max(1, count), end),
+                async (subject, _) => await ReportAsync(subject, () => RunExclusiveAsync(job, subject, report, end)));
             switch (job.Verb)
             {
                 case "flush":
@@ -39,7 +52,7 @@ internal sealed class JobRunner(TapePool pool, TapeWriter writer, CacheEvictor e
                     await evictor.TrimAsync(isFull: false, end);
                     long freed = job.HasFlag ? await evictor.EvictAsync(long.MaxValue, sparesHeld: false, end) : 0;
                     var cartridges = await pool.Cache.ListCartridgesAsync(end);
-                    if (cartridges.Find(one => one is { State: CartridgeState.Suspect, LastFile: > 0 }) is { } suspect)
+                    if (cartridges.Find(IsSuspect) is { } suspect)
                         throw TapePool.Refusal($"Only the new data is safely on tape. {suspect.FindProblem()}");
                     return "All new data and the catalogue are on tape."
                         + (job.HasFlag ? $" {ByteText.Of(freed)} left the cache." : "");
@@ -66,12 +79,19 @@ internal sealed class JobRunner(TapePool pool, TapeWriter writer, CacheEvictor e
         {
             string? message = null;
             var failure = await Attempt.CatchAsync(async () => message = await work(), TapePool.IsFailure);
-            hasFailed |= failure is not null;
             if (failure is not null)
+            {
+                hasFailed = true;
                 report(TapeJobReply.Result.Of(subject, failure));
+            }
             else if (message is not null)
+            {
                 report(new(subject, true, message));
+            }
         }
+
+        static bool IsSuspect(Cartridge one) => one is { State: CartridgeState.Suspect, LastFile: > 0 }
+            or { State: not (CartridgeState.Empty or CartridgeState.Lost), Doubt: not null };
     }
 
     private async Task<IReadOnlyList<string>> ListSubjectsAsync(TapeJob job, CancellationToken end)
@@ -83,7 +103,7 @@ internal sealed class JobRunner(TapePool pool, TapeWriter writer, CacheEvictor e
         switch (job)
         {
             case { Verb: "clean" or "takeover", Subjects: [] }:
-                return pool.Settings.Drives;
+                return ListEnabled();
             case { Verb: "scan", Subjects: [] }:
                 return present is [] ? throw TapePool.Refusal("There is no cartridge to scan. Insert one.") : present;
             case { Verb: "recover" }:
@@ -96,12 +116,21 @@ internal sealed class JobRunner(TapePool pool, TapeWriter writer, CacheEvictor e
         }
     }
 
-    private async Task<string?> RunExclusiveAsync(TapeJob job, string subject, CancellationToken end)
+    private async Task<string?> RunExclusiveAsync(
+        TapeJob job, string subject, Action<TapeJobReply.Result> report, CancellationToken end)
     {
+        await upkeep.YieldAsync(subject, end);
         if (!pool.Busy.TryAdd(subject, true))
             throw TapePool.Refusal("Another command is working on it. Try again when that has ended.");
         try
         {
+            if (job.Verb == "test")
+            {
+                var drives = job.Drives is { Count: > 0 } named ? named : ListEnabled().FindAll(pool.Library.Reaches);
+                await new DriveTest(pool, subject, job.Bytes).RunAsync(drives, report, end);
+                return null;
+            }
+
             return await (job.Verb switch
             {
                 "label" => _labeling.LabelAsync(subject, job.HasFlag, job.EraseStore, end),
@@ -109,7 +138,11 @@ internal sealed class JobRunner(TapePool pool, TapeWriter writer, CacheEvictor e
                 "repack" => _repack.RepackAsync(subject, end),
                 "forget" => _repack.ForgetAsync(subject, end),
                 "scan" or "recover" => _recovery.ScanAsync(subject, isNamed: job.Subjects.Count > 0, end),
-                "verify" => VerifyAsync(subject, end),
+                "verify" => CartridgeScan.VerifyAsync(pool, subject, isBackground: false, end),
+                "close" => CloseAsync(subject, end),
+                "reopen" => ReopenAsync(subject, end),
+                "disable" => DisableAsync(subject, end),
+                "enable" => EnableAsync(subject, end),
                 "export" => ExportAsync(subject, end),
                 "clean" => CleanAsync(subject, end),
                 "takeover" => TakeOverAsync(subject, job.HasFlag, end),
@@ -122,15 +155,46 @@ internal sealed class JobRunner(TapePool pool, TapeWriter writer, CacheEvictor e
         }
     }
 
-    private async Task<string> VerifyAsync(string barcode, CancellationToken end)
-    {
-        _ = await pool.Cache.RequireStoreIdAsync(end);
-        _ = await pool.RequireAsync(barcode, end);
+    private List<string> ListEnabled() =>
+        [.. pool.Library.Health.Where(drive => !drive.IsDisabled).Select(drive => drive.Name)];
 
-        // A write that is in progress ends first.
-        await pool.UseAsync(barcode, "identifying", (tape, _) => tape.IdentifyAsync(), end);
-        return await new CartridgeScan(
-            pool, await pool.RequireAsync(barcode, end), isThorough: true, isRecovering: false).RunAsync(end);
+    private async Task<string> CloseAsync(string barcode, CancellationToken end)
+    {
+        _ = await pool.RequireAsync(barcode, end);
+        _ = await pool.UpdateAsync(
+            barcode, one => one.Close(CartridgeState.Closed, ClosedByHand) with { IsSealed = true }, end);
+        return "No further write to it begins.";
+    }
+
+    private async Task<string> ReopenAsync(string barcode, CancellationToken end)
+    {
+        _ = await pool.RequireAsync(barcode, end);
+        var cartridge = await pool.UpdateAsync(
+            barcode,
+            one => one is { State: CartridgeState.Closed, Note: ClosedByHand }
+                ? one with { State = CartridgeState.Open, Note = null, IsSealed = false }
+                : one with { IsSealed = false },
+            end);
+        return cartridge.State == CartridgeState.Open ? "It takes data." : throw TapePool.Refusal(
+            $"It is {$"{cartridge.State}".ToLowerInvariant()}. "
+            + (cartridge.FindProblem() ?? (cartridge.State == CartridgeState.Closed
+                ? $"{cartridge.Note} \"scoutfs-archiver tape verify {barcode}\" opens it if it is intact."
+                : "It takes data again after \"scoutfs-archiver tape repack\" and \"tape reuse\".")));
+    }
+
+    private async Task<string> DisableAsync(string drive, CancellationToken end)
+    {
+        string? fault = await pool.Library.DisableAsync(drive, end);
+        await pool.SaveDrivesAsync(end);
+        return fault is null ? "The store no longer uses it."
+            : $"The store no longer uses it. Take its cartridge out at the library's panel: {fault}";
+    }
+
+    private async Task<string> EnableAsync(string drive, CancellationToken end)
+    {
+        await pool.Library.EnableAsync(drive, end);
+        await pool.SaveDrivesAsync(end);
+        return "The store uses it.";
     }
 
     private async Task<string> ExportAsync(string barcode, CancellationToken end)

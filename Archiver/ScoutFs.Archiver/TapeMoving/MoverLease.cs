@@ -107,7 +107,7 @@ internal sealed class MoverLease(TapeCache cache, ProcessIdentity process, TimeP
             _ = await Attempt.OnStoreAsync(
                 () => cache.WriteAsync($"{Folder}{_number}", Released, CancellationToken.None));
         if (_wasTaken)
-            _ = await Attempt.OnStoreAsync(() => Unfenced.RemoveAsync(_number, CancellationToken.None));
+            _ = await Attempt.OnStoreAsync(() => UnfencedMovers.RemoveAsync(cache, _number, CancellationToken.None));
     }
 
     private string NewBeat() => $"{process.Host} {process.Id} {UniqueIds.New():n}\n";

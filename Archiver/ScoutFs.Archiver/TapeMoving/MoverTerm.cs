@@ -16,6 +16,7 @@ namespace ScoutFs.Archiver.TapeMoving;
 internal sealed class MoverTerm : IDisposable
 {
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan UpkeepInterval = TimeSpan.FromMinutes(10);
 
     private readonly TapePool _pool;
     private readonly UnfencedMovers _unfenced;
@@ -23,6 +24,7 @@ internal sealed class MoverTerm : IDisposable
     private readonly TapeWriter _writer;
     private readonly CacheEvictor _evictor;
     private readonly TapeRecalls _recalls;
+    private readonly CartridgeUpkeep _upkeep;
     private readonly JobServer _jobs;
     private readonly SemaphoreSlim _publishing = new(1);
 
@@ -37,18 +39,20 @@ internal sealed class MoverTerm : IDisposable
     private volatile TapeStatus? _inherited;
 
     /// <summary>Creates the tasks.</summary>
-    public MoverTerm(TapePool pool, UnfencedMovers unfenced, string host, string? ownJob)
+    public MoverTerm(TapePool pool, UnfencedMovers unfenced, string host, string? ownJob, TimeSpan writesAfter)
     {
         (_pool, _host, _writer, _evictor) = (pool, host, new TapeWriter(pool), new CacheEvictor(pool));
         (_recalls, _unfenced) = (new TapeRecalls(pool, _evictor), unfenced);
-        _jobs = new JobServer(pool, new JobRunner(pool, _writer, _evictor, unfenced), PublishAsync, ownJob);
+        (_upkeep, WritesAfter) = (new CartridgeUpkeep(pool), writesAfter);
+        var runner = new JobRunner(pool, _writer, _evictor, _upkeep, unfenced);
+        _jobs = new JobServer(pool, runner, PublishAsync, ownJob, IsService);
     }
 
     /// <summary>It pauses the archivers while the cache is behind.</summary>
     public bool IsService => WritesAfter == TimeSpan.Zero;
 
     /// <summary>After how long it writes without being asked.</summary>
-    public TimeSpan WritesAfter { get; init; }
+    public TimeSpan WritesAfter { get; }
 
     /// <summary>Its gauges.</summary>
     public IEnumerable<Metric> Metrics =>
@@ -71,6 +75,7 @@ internal sealed class MoverTerm : IDisposable
         {
             await Task.WhenAll(_recalls.DrainAsync(), _jobs.DrainAsync());
             _ = await Attempt.OnStoreAsync(_pool.Library.ReleaseAsync);
+            _ = await Attempt.OnStoreAsync(() => _pool.SaveDrivesAsync(CancellationToken.None));
             _ = await Attempt.OnStoreAsync(() => WriteAsync(Describe().AsStopped(), CancellationToken.None));
         }
     }
@@ -100,11 +105,21 @@ internal sealed class MoverTerm : IDisposable
                     [_writer.RunAsync, Repeat("The queue cannot be listed", 5 * Tick, _writer.MeasureAsync)], token);
             },
         ];
+        if (IsService)
+        {
+            tasks.Add(async token =>
+            {
+                await Task.Delay(UpkeepInterval, _pool.Time, token);
+                await Repeat("Cartridges cannot be verified", UpkeepInterval, _upkeep.RunAsync)(token);
+            });
+        }
+
         await Concurrency.RaceAsync(tasks, end);
     }
 
     private async Task RefreshAsync(bool expectsChange, CancellationToken end)
     {
+        await _unfenced.ReadAsync(end);
         await _pool.Library.ClaimDrivesAsync(end);
         _inherited = null;
         if (_pool.Library.HasAllDrives)
@@ -113,6 +128,7 @@ internal sealed class MoverTerm : IDisposable
         // A single drive that has another user cannot be read, but the mover must still serve "tape takeover".
         if (_pool.Library.HasChanger || !_pool.Library.Conflicts.Any())
             await _pool.Library.RefreshAsync(expectsChange, end);
+        await _pool.Lender.RefreshAsync(end);
     }
 
     // A long listing is repeated less often.
@@ -184,12 +200,14 @@ internal sealed class MoverTerm : IDisposable
         IsService && _writer.QueuedBytes > _pool.Settings.CacheBytes / 2)
     {
         Conflicts = _inherited?.Conflicts ?? [.. _pool.Library.Conflicts],
+        Drives = _pool.Library.Drives,
         Weaknesses = _inherited?.Weaknesses ?? [.. _pool.Library.Weaknesses],
     };
 
     private async Task PublishAsync(CancellationToken end)
     {
         using var held = await _publishing.HoldAsync(end);
+        await _pool.SaveDrivesAsync(end);
         var status = Describe();
         string text = JsonSerializer.Serialize(status, TapeJson.Default.TapeStatus);
         if (text == _published.Text && _pool.Time.GetElapsedTime(_published.Time) < TapeStatus.Interval)

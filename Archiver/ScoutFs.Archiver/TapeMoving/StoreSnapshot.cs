@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
@@ -42,10 +43,10 @@ internal sealed class StoreSnapshot(TapeCache cache) : IDisposable
     public List<BundleEntry> NewParts { get; } = [];
 
     /// <summary>Those of them that have been written since. A merge may have deleted their places again.</summary>
-    public HashSet<string> WrittenParts { get; } = [];
+    public ConcurrentDictionary<string, bool> WrittenParts { get; } = new();
 
     /// <summary>Why objects could not be read.</summary>
-    public Dictionary<BundleEntry, StoreException> Failures { get; } = [];
+    public ConcurrentDictionary<BundleEntry, StoreException> Failures { get; } = new();
 
     /// <summary>Takes the snapshot.</summary>
     public async Task TakeAsync(CancellationToken end)
@@ -78,8 +79,9 @@ internal sealed class StoreSnapshot(TapeCache cache) : IDisposable
     }
 
     /// <summary>Whether all its catalogue parts have reached a tape.</summary>
-    public ValueTask<bool> ArePartsOnTapeAsync(CancellationToken end) => Parts.Except(WrittenParts).ToAsyncEnumerable()
-        .AllAsync(async (part, token) => await cache.IsSettledAsync(TapeKeys.VersionOfPart(part), token), end);
+    public ValueTask<bool> ArePartsOnTapeAsync(CancellationToken end) => Parts.Except(WrittenParts.Keys)
+        .ToAsyncEnumerable().AllAsync(
+            async (part, token) => await cache.IsSettledAsync(TapeKeys.VersionOfPart(part), token), end);
 
     /// <summary>Changes with all that a recovery needs, but not with heartbeats.</summary>
     public string DigestWith(IEnumerable<Cartridge> cartridges) => HashOf(Encoding.UTF8.GetBytes(string.Concat(
@@ -101,23 +103,18 @@ internal sealed class StoreSnapshot(TapeCache cache) : IDisposable
 
     /// <summary>Opens an object of the snapshot or of the cache. The stream ends early where a read fails.
     /// </summary>
-    public async Task<Stream> OpenAsync(BundleEntry entry, CancellationToken end)
-    {
-        if (_offsets.TryGetValue(entry, out long offset))
-            return _copies.Open((offset, entry.Bytes));
-        var stream = await Attempt.OrDefaultAsync(
-            () => cache.Medium.OpenAsync(TapeKeys.BytesOf(entry), 0, null, end), NoteFailure)
-            ?? Stream.Null;
-        return ReadOnlyStream.Of(stream, (buffer, token) =>
-            new(Attempt.OrDefaultAsync(() => stream.ReadAsync(buffer, token).AsTask(), NoteFailure)));
+    public Task<Stream> OpenAsync(BundleEntry entry, CancellationToken end) =>
+        _offsets.TryGetValue(entry, out long offset)
+            ? Task.FromResult(_copies.Open((offset, entry.Bytes)))
+            : cache.OpenAsync(entry, failure => Failures[entry] = failure, end);
 
-        bool NoteFailure(Exception exception)
-        {
-            if (exception is StoreException cause)
-                Failures[entry] = cause;
-            return exception is StoreException;
-        }
-    }
+    /// <summary>The bytes of <see cref="Root"/>, by key.</summary>
+    public Dictionary<string, byte[]> CopyRoot() => Root.ToDictionary(entry => entry.Key, entry =>
+    {
+        byte[] bytes = new byte[entry.Bytes];
+        _copies.Read(_offsets[entry], bytes);
+        return bytes;
+    });
 
     /// <summary>Whether <see cref="OpenAsync"/> gives the right bytes.</summary>
     public async Task<bool> IsIntactAsync(BundleEntry entry, CancellationToken end) =>

@@ -183,15 +183,19 @@ internal sealed class SuccessorCheck(TapePool pool, Cartridge old)
         {
             // The last block of an earlier turn may still be in memory.
             tape.ForgetPosition();
-            for (long start = pool.Time.GetTimestamp(); pool.MayContinue(start) && copies.TryDequeue(out var copy);)
+            for (long start = pool.Time.GetTimestamp(); pool.MayContinue(start) && copies.TryPeek(out var copy);)
             {
                 if (await Cache.FindPlaceAsync(copy.Version, end) is not { } place
                     || place.LabelId != cartridge.Label.Id)
                     throw TapePool.Refusal($"A copy has left {barcode} during the check. Repeat the command.");
-                if (await pool.VerifyAsync(tape, place.Member, end))
-                    continue;
-                await pool.CondemnAsync(cartridge.Label, place.Member, end);
-                failedCount++;
+                if (!await pool.VerifyAsync(tape, place.Member, end))
+                {
+                    await pool.CondemnAsync(cartridge.Label, place.Member, end);
+                    failedCount++;
+                }
+
+                // Only now, because a turn that fails is repeated in another drive.
+                _ = copies.Dequeue();
             }
         }
     }

@@ -49,14 +49,23 @@ internal sealed class TapeMover(
     /// <param name="progress">Receives what the mover does.</param>
     /// <param name="finish">Receives each result.</param>
     /// <param name="end">Cancels the job.</param>
+    /// <param name="detaches">Return as soon as a service has taken the job over.</param>
     public async Task ExecuteAsync(
-        TapeJob job, Action<string> progress, Action<TapeJobReply.Result> finish, CancellationToken end)
+        TapeJob job,
+        Action<string> progress,
+        Action<TapeJobReply.Result> finish,
+        CancellationToken end,
+        bool detaches = false)
     {
         using var medium = open();
         var (cache, id) = (new TapeCache(medium, time), $"{UniqueIds.New():n}");
         bool needsMark = job.Verb
-            is not ("scan" or "recover" or "import" or "export" or "clean" or "list" or "takeover");
+            is not ("scan" or "recover" or "import" or "export" or "clean" or "list" or "takeover" or "test" or "disable"
+                or "enable");
         _ = needsMark ? await cache.RequireStoreIdAsync(end) : await cache.FindStoreIdAsync(end);
+        if (detaches && (await cache.ReadStatusAsync(end)).Time is null)
+            throw TapePool.Refusal($"Nothing was started. {TapeHealth.NoMover}");
+        bool isDetached = false;
         try
         {
             await cache.WriteAsync(TapeJob.Folder + id, job, TapeJson.Default.TapeJob, end);
@@ -65,8 +74,8 @@ internal sealed class TapeMover(
         }
         finally
         {
-            _ = await Attempt.OnStoreAsync(() => cache.DeleteAsync(TapeJob.Folder + id, CancellationToken.None));
-            _ = await Attempt.OnStoreAsync(() => cache.DeleteAsync(TapeJobReply.Folder + id, CancellationToken.None));
+            foreach (string folder in isDetached ? [] : (string[])[TapeJob.Folder, TapeJobReply.Folder])
+                _ = await Attempt.OnStoreAsync(() => cache.DeleteAsync(folder + id, CancellationToken.None));
         }
 
         async Task AwaitReplyAsync(CancellationToken token)
@@ -82,6 +91,14 @@ internal sealed class TapeMover(
                     finish(result);
                 if (reply is { IsDone: true })
                     return;
+                isDetached = detaches && reply is { IsOwned: true };
+                if (isDetached)
+                {
+                    await medium.FlushAsync(token);
+                    finish(new("", true, $"The job {id} runs in the archiver. See \"scoutfs-archiver tape jobs\"."));
+                    return;
+                }
+
                 progress(reply?.Progress ?? (_holder is { } host
                     ? $"waiting for the mover on {host}, or for 45 seconds if it has died"
                     : "waiting for the library"));
@@ -100,8 +117,7 @@ internal sealed class TapeMover(
                 using var medium = open();
                 var cache = new TapeCache(medium, time);
                 var lease = new MoverLease(cache, process, time);
-                await lease.WaitUntilFreeAsync(host => _holder = host, end);
-                _holder = null;
+                await AwaitLeaseAsync(cache, lease, isService, end);
                 string? id = needsMark ? await cache.RequireStoreIdAsync(end) : await cache.FindStoreIdAsync(end);
                 var writesAfter = isService ? TimeSpan.Zero : needsMark ? LongCommand : Timeout.InfiniteTimeSpan;
                 await ServeAsync(medium, id, lease, writesAfter, ownJob, end);
@@ -115,6 +131,28 @@ internal sealed class TapeMover(
         }
     }
 
+    private LibraryAccess MakeAccess(IObjectStore medium, string? id, MoverLease lease)
+    {
+        string settings = string.Join('\n', [store.Name, medium.Name, .. store.Tape!.Drives]);
+        var key = ReservationKey.Of(id, settings, BitConverter.ToUInt64(UniqueIds.New().ToByteArray()));
+        return new LibraryAccess(bus, time, key, lease.Require, report.Warn)
+        {
+            KeepsDriveKeys = store.Tape.KeepsDriveKeys,
+            FindUnfencedHost = lease.Unfenced.FindHost,
+        };
+    }
+
+    // Meanwhile a service writes with the drives that the mover lends it.
+    private async Task AwaitLeaseAsync(TapeCache cache, MoverLease lease, bool isService, CancellationToken end)
+    {
+        List<Func<CancellationToken, Task>> tasks = [token => lease.WaitUntilFreeAsync(host => _holder = host, token)];
+        if (isService && store.Tape!.Drives.Count > 1 && await cache.FindStoreIdAsync(end) is { } id)
+            tasks.Add(new DriveBorrower(cache, store.Tape.Drives, MakeAccess(cache.Medium, id, lease), process, report)
+                .RunAsync);
+        await Concurrency.RaceAsync(tasks, end);
+        _holder = null;
+    }
+
     private ITimer WarnAfter(TimeSpan delay, string message) =>
         time.CreateTimer(_ => report.Warn(message), null, delay, Timeout.InfiniteTimeSpan);
 
@@ -122,19 +160,16 @@ internal sealed class TapeMover(
         IObjectStore medium, string? id, MoverLease lease, TimeSpan writesAfter, string? ownJob, CancellationToken end)
     {
         var mounts = report.Counter("tape_mounts", "Cartridges loaded by the changer.");
-        string settings = string.Join('\n', [store.Name, medium.Name, .. store.Tape!.Drives]);
-        var key = ReservationKey.Of(id, settings, BitConverter.ToUInt64(UniqueIds.New().ToByteArray()));
-        var access = new LibraryAccess(bus, time, key, lease.Require, report.Warn)
+        var cache = new TapeCache(medium, time, lease.Require);
+        var lender = new DriveLender(cache, lease.Unfenced, time);
+        var access = MakeAccess(medium, id, lease) with { EjectElsewhere = lender.EjectAsync };
+        var library = lender.Library = new TapeLibrary(access, store.Tape!.Drives)
         {
-            KeepsDriveKeys = store.Tape.KeepsDriveKeys,
-            FindUnfencedHost = lease.Unfenced.FindHost,
+            Mounted = () => mounts.Add(1),
+            Health = await cache.ReadDrivesAsync(end),
         };
-        var library = new TapeLibrary(access, store.Tape.Drives) { Mounted = () => mounts.Add(1) };
-        var pool = new TapePool(store, new TapeCache(medium, time, lease.Require), library, report, time)
-        {
-            OpenArchive = OpenArchive,
-        };
-        using var term = new MoverTerm(pool, lease.Unfenced, process.Host, ownJob) { WritesAfter = writesAfter };
+        var pool = new TapePool(store, cache, library, report, time) { OpenArchive = OpenArchive, Lender = lender };
+        using var term = new MoverTerm(pool, lease.Unfenced, process.Host, ownJob, writesAfter);
         await using var stopping = WarnAfter(
             Timeout.InfiniteTimeSpan,
             "Stopping when the library has finished its command. Interrupt again to exit now.");
@@ -146,6 +181,9 @@ internal sealed class TapeMover(
                 await library.OpenAsync(store.Tape.Changer);
             if (!await lease.TryTakeAsync(end))
                 return;
+
+            // Another mover may have come and gone while the library was being opened.
+            library.Health = await cache.ReadDrivesAsync(end);
             if (term.IsService)
                 report.Inform($"This node drives the tapes of the store \"{store.Name}\".");
             _term = term;

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Concurrent;
 using System.IO;
 using System.Linq;
+using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Primitives;
@@ -24,7 +25,14 @@ internal sealed class TapePool(
     private static readonly TimeSpan WalkTurn = TimeSpan.FromMinutes(10);
 
     private readonly KeyedLock<string> _updating = new();
+    private readonly Lock _lock = new();
     private long _withdrawals;
+
+    // Guarded by the empty key of _updating.
+    private string? _savedDrives;
+
+    // Guarded by _lock.
+    private long _lastSequence;
 
     /// <summary>The store's name.</summary>
     public string Name => store.Name;
@@ -60,11 +68,14 @@ internal sealed class TapePool(
     /// since then.</summary>
     public long Withdrawals => Volatile.Read(ref _withdrawals);
 
-    /// <summary>Bytes that were read from tape.</summary>
-    public Metric Read { get; } = report.Counter("tape_read_bytes", "Bytes read from tape, including read-back.");
+    /// <summary>The traffic of this process.</summary>
+    public TapeCounters Counters { get; } = new(report);
 
-    /// <summary>Bytes that were written to tape.</summary>
-    public Metric Written { get; } = report.Counter("tape_written_bytes", "Bytes written to tape.");
+    /// <summary>Lends drives to other hosts.</summary>
+    public required DriveLender Lender { get; init; }
+
+    /// <summary>Is held while a scan adopts a key, which another cartridge may have too.</summary>
+    public KeyedLock<string> Adopting { get; } = new();
 
     /// <summary>Whether an exception is a failure of the library or the cache.</summary>
     public static bool IsFailure(Exception exception) =>
@@ -93,8 +104,13 @@ internal sealed class TapePool(
         ?? throw Refusal($"The store \"{Name}\" has no cartridge {barcode}. See \"scoutfs-archiver tape list\".");
 
     /// <summary>A sequence above all earlier ones. The time keeps it so if records are lost.</summary>
-    public async Task<long> NextSequenceAsync(CancellationToken end) => (await cache.ListCartridgesAsync(end))
-        .Select(one => one.Sequence + 1).Append(time.GetUtcNow().ToUnixTimeMilliseconds()).Max();
+    public async Task<long> NextSequenceAsync(CancellationToken end)
+    {
+        long least = (await cache.ListCartridgesAsync(end))
+            .Select(one => one.Sequence + 1).Append(time.GetUtcNow().ToUnixTimeMilliseconds()).Max();
+        lock (_lock)
+            return _lastSequence = Math.Max(least, _lastSequence + 1);
+    }
 
     /// <summary>Changes a record, and makes it durable after all earlier changes.</summary>
     public async Task<Cartridge> UpdateAsync(string barcode, Func<Cartridge, Cartridge> change, CancellationToken end)
@@ -110,18 +126,36 @@ internal sealed class TapePool(
         return changed;
     }
 
+    /// <summary>Makes the health of the drives durable, if it has changed.</summary>
+    public async Task SaveDrivesAsync(CancellationToken end)
+    {
+        using var held = await _updating.EnterAsync("", end);
+        string text = JsonSerializer.Serialize(library.Health, TapeJson.Default.IReadOnlyListDriveHealth);
+        if (text == (_savedDrives ??= await cache.Medium.ReadTextAsync(TapeKeys.Drives, end) ?? ""))
+            return;
+        _ = await cache.WriteAsync(TapeKeys.Drives, text, end);
+        await cache.Medium.FlushAsync(end);
+        _savedDrives = text;
+    }
+
     /// <summary>Mounts a recorded cartridge for one turn. If it contradicts its record, the record says so afterwards.
-    /// </summary>
+    /// The work may run again in another drive.</summary>
     public async Task UseAsync(
         string barcode,
         string activity,
         Func<MountedTape, Cartridge, Task> work,
         CancellationToken end,
-        bool isRecall = false)
+        TurnKind kind = TurnKind.Other,
+        Func<string, bool, Func<Func<bool>, Task>?>? lend = null)
     {
         try
         {
-            await library.UseAsync(barcode, activity, TakeTurnAsync, end, isRecall);
+            await library.UseAsync(new Turn(barcode, activity, TakeTurnAsync) { Kind = kind, Lend = lend }, end);
+        }
+        catch (TapeException exception) when (exception.IsOfLabel)
+        {
+            _ = await UpdateAsync(barcode, one => one.LastFile > 0 ? one with { Doubt = exception.Message } : one, end);
+            throw;
         }
         catch (TapeException exception) when (exception.Fault == TapeFault.WrongCartridge && !library.HasChanger)
         {
@@ -149,6 +183,8 @@ internal sealed class TapePool(
             if (tape.Label != cartridge.Label)
                 await tape.IdentifyAsync();
             tape.Require(cartridge.Label);
+            if (cartridge.Doubt is not null)
+                cartridge = await UpdateAsync(barcode, one => one with { Doubt = null }, end);
             await work(tape, cartridge);
         }
     }
@@ -159,13 +195,15 @@ internal sealed class TapePool(
     /// <param name="visit">Gets each file, with null if it is no bundle. It returns false to end the turn.</param>
     /// <param name="betweenTurns">Runs without a drive; may be null.</param>
     /// <param name="end">Cancels the call.</param>
+    /// <param name="isBackground">It gives the drive to any other task after the current file.</param>
     /// <returns>The number of the last file.</returns>
     public async Task<int> WalkAsync(
         string barcode,
         string activity,
         Func<MountedTape, int, Bundle?, Task<bool>> visit,
         Func<Task>? betweenTurns,
-        CancellationToken end)
+        CancellationToken end,
+        bool isBackground = false)
     {
         // After a power failure, a tape may have read errors in place of an end.
         const int MaxUnreadable = 10;
@@ -186,7 +224,9 @@ internal sealed class TapePool(
                 var (exists, bundle) = await tape.ReadIndexAsync(file, end);
                 lastBundle = Math.Max(cartridge.LastFile, bundle is null ? lastBundle : file);
                 isAtEnd = !exists || file > lastBundle + MaxUnreadable;
-                if (isAtEnd || !await visit(tape, file++, bundle))
+                bool goesOn = !isAtEnd && await visit(tape, file, bundle);
+                file += isAtEnd ? 0 : 1;
+                if (!goesOn || (isBackground && library.IsContended))
                     return;
             }
         }
@@ -197,12 +237,12 @@ internal sealed class TapePool(
 
     /// <summary>Whether a member is intact.</summary>
     public Task<bool> VerifyAsync(MountedTape tape, BundleMember member, CancellationToken end) =>
-        tape.VerifyAsync(member, bytes => Read.Add(bytes), end);
+        tape.VerifyAsync(member, bytes => Counters.Read.Add(bytes), end);
 
     /// <summary>Copies a member into the cache, and returns whether it was intact. Otherwise nothing is published.
     /// </summary>
     public Task<bool> RestoreAsync(MountedTape tape, BundleMember member, CancellationToken end) =>
-        tape.TwiceAsync(async () =>
+        tape.TwiceAsync((member.File, member.Offset), async () =>
         {
             await using var writer = cache.Medium.Create(TapeKeys.BytesOf(member.Entry), member.Entry.Bytes);
             if (!await tape.CopyAsync(member, WriteAsync, end))
@@ -212,7 +252,7 @@ internal sealed class TapePool(
 
             ValueTask WriteAsync(ReadOnlyMemory<byte> bytes)
             {
-                Read.Add(bytes.Length);
+                Counters.Read.Add(bytes.Length);
                 return writer.WriteAsync(bytes, end);
             }
         });

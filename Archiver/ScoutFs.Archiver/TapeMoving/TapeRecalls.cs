@@ -9,6 +9,7 @@ using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.TapeStores;
 using ScoutFs.Tape.Cartridges;
 using ScoutFs.Tape.Format;
+using ScoutFs.Tape.Libraries;
 using ScoutFs.Tape.Scsi;
 
 namespace ScoutFs.Archiver.TapeMoving;
@@ -149,7 +150,7 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor)
                 long began = pool.Time.GetTimestamp();
                 try
                 {
-                    await pool.UseAsync(barcode, "reading", ReadAsync, end, isRecall: true);
+                    await pool.UseAsync(barcode, "reading", ReadAsync, end, TurnKind.Recall);
                     (since, backoff) = (began, Pause / 2);
                 }
                 finally

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
@@ -8,20 +9,19 @@ using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.TapeStores;
 using ScoutFs.Tape.Cartridges;
 using ScoutFs.Tape.Format;
+using ScoutFs.Tape.Libraries;
 using ScoutFs.Tape.Scsi;
 
 namespace ScoutFs.Archiver.TapeMoving;
 
-/// <summary>Takes the queue, the catalogue and a checkpoint to tape, with one drive at a time. Thread-safe.</summary>
+/// <summary>Takes the queue, the catalogue and a checkpoint to tape, with as many drives as that is worth.
+/// Thread-safe.</summary>
 internal sealed class TapeWriter(TapePool pool) : IDisposable
 {
     private const string Subject = "Data cannot be written to tape";
     private const int MaxAttempts = 3;
+    private const int MaxCartridges = 20;
     private const int MaxDelayed = 10;
-
-    // The limits of what is written between two flushes of the drive.
-    private const int MaxTurnCount = 20_000;
-    private const long MaxTurnBytes = 256L << 30;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromHours(1);
@@ -30,9 +30,10 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
     private static readonly TimeSpan MaxPublishTime = TimeSpan.FromDays(2);
 
     private readonly SemaphoreSlim _writing = new(1);
+    private readonly CartridgeChoice _choice = new(pool);
 
     // Guarded by _writing: why the current flush is incomplete.
-    private string? _omission;
+    private volatile string? _omission;
 
     private volatile bool _hasDriveFailed;
 
@@ -43,7 +44,7 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
     public long QueuedBytes { get; private set; }
 
     /// <summary>So much is worth a mount.</summary>
-    public long BatchBytes => Math.Min(MaxTurnBytes, pool.Settings.CacheBytes / 4);
+    public long BatchBytes => Math.Min(pool.Settings.TurnBytes * pool.Settings.Drives.Count, pool.Settings.CacheBytes / 4);
 
     private TapeCache Cache => pool.Cache;
 
@@ -56,11 +57,11 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
     {
         for (var backoff = PollInterval; ;)
         {
-            long start = pool.Time.GetTimestamp(), written = pool.Written.Value;
+            long start = pool.Time.GetTimestamp(), written = pool.Counters.Written.Value;
             if (!await pool.TryAsync(Subject, () => FlushAsync(isForced: false, end)))
             {
                 // A broken drive must not spoil one cartridge after the other.
-                var limit = _hasDriveFailed || pool.Written.Value > written ? MaxBackoff : 6 * PollInterval;
+                var limit = _hasDriveFailed || pool.Counters.Written.Value > written ? MaxBackoff : 6 * PollInterval;
                 backoff = 4 * backoff < limit ? 4 * backoff : limit;
                 await Task.Delay(backoff, pool.Time, end);
                 continue;
@@ -95,57 +96,71 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _writing.Dispose();
+    public void Dispose()
+    {
+        _writing.Dispose();
+        _choice.Dispose();
+    }
 
     private async Task<bool> TryFlushAsync(bool isForced, CancellationToken end)
     {
         using var snapshot = new StoreSnapshot(Cache);
         await snapshot.TakeAsync(end);
-        using var queue = new ScratchSort<string>(
-            StringComparer.Ordinal, (writer, name) => writer.Write(name), reader => reader.ReadString());
-        await foreach (string name in Cache.ListAsync(TapeKeys.Queue, end).Select(TapeKeys.NameOf))
-            queue.Add(name, 2 * name.Length);
+        using var plan = new WritePlan(pool.Settings);
+        await foreach (var marker in Cache.ListAsync(TapeKeys.Queue, end))
+            plan.Add(marker);
+        int streams = plan.CountStreams(pool.Library.WorkingCount, pool.Library.Health.Max(one => one.MountSeconds));
+        if (streams > 1)
+            await pool.Lender.RefreshAsync(end);
 
-        var (batch, bytes, skipped) = (snapshot.NewParts.ToList(), 0L, new HashSet<string>());
-        var markers = queue.Read().Select(name => TapeKeys.TryParse(TapeKeys.Queue + name)!);
-        foreach (var names in markers.Chunk(WriteTurn.ParallelCount))
+        // The next turn of each stream is examined while its drive works. A failure ends no turn of another stream.
+        var (last, skipped) = (new List<BundleEntry>(), new ConcurrentBag<string>());
+        var turns = plan.Divide(streams);
+
+        // No other host can write the catalogue parts, so they must not tie a long turn to this one.
+        turns = streams > 1 ? turns.Prepend(([], false)) : turns;
+        await Parallel.ForEachAsync(turns.Index(), Concurrency.Of(2 * streams, end), async (turn, _) =>
         {
-            var entries = await Task.WhenAll(names.Select(marker => Task.Run(() => ExamineAsync(marker, end), end)));
-            skipped.UnionWith(names.Where((_, index) => entries[index] is null).Select(marker => marker.Version));
-            batch.AddRange(entries.OfType<BundleEntry>());
-            bytes += entries.Sum(entry => entry?.Bytes ?? 0);
-            if (bytes < MaxTurnBytes && batch.Count < MaxTurnCount)
-                continue;
-            await WriteAsync(snapshot, batch, null, end);
-            bytes = 0;
-        }
+            List<BundleEntry> batch = turn.Index == 0 ? [.. snapshot.NewParts] : [];
+            foreach (var names in turn.Item.Markers.Chunk(WriteTurn.ParallelCount))
+            {
+                var found = await Task.WhenAll(names.Select(marker => Task.Run(() => ExamineAsync(marker, end), end)));
+                foreach (var marker in names.Where((_, index) => found[index] is null))
+                    skipped.Add(marker.Version);
+                batch.AddRange(found.OfType<BundleEntry>());
+            }
 
-        _skipped = skipped;
-        return await FinishAsync(snapshot, batch, isForced, end);
+            if (turn.Item.IsLast && streams == 1)
+                last = batch;
+            else
+                await WriteAsync(snapshot, batch, null, streams, end);
+        });
+        _skipped = [.. skipped];
+        return await FinishAsync(snapshot, last, isForced, end);
     }
 
     // Writes the last objects and the checkpoint. Returns false if the catalogue has changed too much for that.
     private async Task<bool> FinishAsync(
         StoreSnapshot snapshot, List<BundleEntry> batch, bool isForced, CancellationToken end)
     {
-        await WriteAsync(snapshot, batch, null, end, AppendCheckpointAsync);
+        await WriteAsync(snapshot, batch, null, 1, end, AppendCheckpointAsync);
         if (FindDelay() is { } delay)
             throw delay;
         if (!await snapshot.ArePartsOnTapeAsync(end))
             return false;
         if (await PlanAsync() is var (entries, digest))
-            await WriteAsync(snapshot, entries, digest, end);
+            await WriteAsync(snapshot, entries, digest, 1, end);
         return true;
 
         // A turn of its own would cost another mount if recalls wait.
         async Task AppendCheckpointAsync(MountedTape tape)
         {
             var cartridge = await pool.RequireAsync(tape.Label!.Barcode, end);
-            if (!IsWritable(cartridge) || FindDelay() is not null || !await snapshot.ArePartsOnTapeAsync(end)
+            if (!_choice.IsWritable(cartridge) || FindDelay() is not null || !await snapshot.ArePartsOnTapeAsync(end)
                 || await PlanAsync() is not { } plan)
                 return;
-            var turn = new WriteTurn(pool, snapshot, plan.Digest);
-            await turn.RunAsync(tape, cartridge, plan.Entries, end);
+            var turn = new WriteTurn(pool, snapshot, plan.Entries, plan.Digest);
+            await turn.RunAsync(tape, cartridge, end);
             isForced &= turn.Done.Count == 0;
         }
 
@@ -227,39 +242,42 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
         StoreSnapshot snapshot,
         List<BundleEntry> entries,
         string? digest,
+        int streams,
         CancellationToken end,
         Func<MountedTape, Task>? sequel = null)
     {
-        for (int failures = 0; entries.Count > 0;)
+        var (tried, failures, hasRobotFailed) = (new HashSet<string>(), 0, false);
+        while (entries.Count > 0)
         {
-            var (barcode, turn) = (await ChooseAsync(end), new WriteTurn(pool, snapshot, digest));
+            var turn = new WriteTurn(pool, snapshot, entries, digest);
+            string barcode = await _choice.TakeAsync(streams, tried, hasRobotFailed, end);
             try
             {
-                await pool.UseAsync(barcode, "writing and checking", async (tape, cartridge) =>
-                {
-                    if (IsWritable(cartridge))
-                        await turn.RunAsync(tape, cartridge, entries, end);
-                    if (sequel is not null && entries.TrueForAll(turn.Done.Contains))
-                        await sequel(tape);
-                }, end);
+                await TakeTurnAsync(barcode, turn, entries, streams > 1, sequel, end);
+                failures = turn.Done.Count > 0 ? 0 : failures;
             }
             catch (TapeException exception)
             {
                 var state = exception.Fault == TapeFault.Overflow ? CartridgeState.Full : CartridgeState.Closed;
-                if (exception.Fault is TapeFault.Medium or TapeFault.Protected or TapeFault.Incompatible
-                    or TapeFault.Overflow)
+                if (exception is { Fault: TapeFault.Protected or TapeFault.Overflow } or { IsEndMissing: true })
                     _ = await pool.UpdateAsync(barcode, one => one.Close(state, exception.Message), end);
-                _hasDriveFailed = true;
-                if (++failures == MaxAttempts)
+                (_hasDriveFailed, hasRobotFailed) = (true, exception.Fault == TapeFault.Library);
+
+                // A cartridge that no drive gets or takes has cost little, and the next one may well work.
+                bool isHarmless = exception.MayBeOfDrive && tried.Add(barcode) && tried.Count < MaxCartridges
+                    && exception.Fault is TapeFault.Incompatible or TapeFault.Library;
+                if (!isHarmless && ++failures == MaxAttempts)
                     throw;
                 pool.Report.Warn($"Writing to {barcode} has failed: {exception.Message}");
             }
+            finally
+            {
+                _choice.Return(barcode);
+            }
 
+            foreach (var (unwritable, reason) in pool.Library.TakeUnwritable())
+                _ = await pool.UpdateAsync(unwritable, one => one.Close(CartridgeState.Closed, reason), end);
             _ = entries.RemoveAll(turn.Done.Contains);
-            await Parallel.ForEachAsync(
-                turn.Done.Where(entry => TapeKeys.IsVersioned(entry.Key)),
-                Concurrency.Of(WriteTurn.ParallelCount, end),
-                async (entry, token) => await Cache.DequeueAsync(entry, token));
 
             // A failure that may pass is left to the next flush. It must not hold up the other objects.
             var delayed = snapshot.Failures.Where(one => !one.Value.IsLoss).ToDictionary();
@@ -269,6 +287,34 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
             if (turn.Unreadable.Count > 0 || turn.TooLarge is not null)
                 await SetAsideAsync(turn, entries, end);
         }
+    }
+
+    // Another host gets only file data and its records. Catalogue parts and checkpoints are in this process.
+    private Task TakeTurnAsync(
+        string barcode,
+        WriteTurn turn,
+        List<BundleEntry> entries,
+        bool isShared,
+        Func<MountedTape, Task>? sequel,
+        CancellationToken end)
+    {
+        bool mayLend = entries.TrueForAll(entry => TapeKeys.IsVersioned(entry.Key));
+        return pool.UseAsync(barcode, "writing and checking", WorkAsync, end, TurnKind.Write, mayLend ? Lend : null);
+
+        async Task WorkAsync(MountedTape tape, Cartridge cartridge)
+        {
+            if (_choice.IsWritable(cartridge))
+                await turn.RunAsync(tape, cartridge, end);
+            if (sequel is not null && entries.TrueForAll(turn.Done.Contains))
+                await sequel(tape);
+        }
+
+        Func<Func<bool>, Task>? Lend(string drive, bool isLocal) =>
+            pool.Lender.Choose(drive, isLocal, isShared) is not { } loan ? null : async shouldYield =>
+            {
+                if (await pool.RequireAsync(barcode, end) is var cartridge && _choice.IsWritable(cartridge))
+                    await turn.RunAsync(loan, cartridge, shouldYield, end);
+            };
     }
 
     private async Task SetAsideAsync(WriteTurn turn, List<BundleEntry> entries, CancellationToken end)
@@ -305,22 +351,5 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
             pool.Report.Warn(reason);
             return Cache.WriteAsync(TapeKeys.Stuck + TapeKeys.NameOf(entry), reason, end);
         }
-    }
-
-    private bool IsWritable(Cartridge cartridge) =>
-        cartridge.State == CartridgeState.Open && !pool.Busy.ContainsKey(cartridge.Barcode);
-
-    // One cartridge is filled before the next is begun.
-    private async Task<string> ChooseAsync(CancellationToken end)
-    {
-        await pool.Library.RefreshAsync(expectsChange: true, end);
-        var present = pool.Library.Cartridges.ToLookup(one => one.Barcode);
-        var open = (await Cache.ListCartridgesAsync(end)).FindAll(one => one.State == CartridgeState.Open);
-        return open.Where(one => IsWritable(one) && present[one.Barcode].ToList() is [{ IsReachable: true }])
-            .MaxBy(one => one.Bytes)?.Barcode
-            ?? throw TapePool.Refusal(
-                $"The store \"{pool.Name}\" has no cartridge to write to. "
-                + (open is [] ? "Prepare" : $"Make {open.MaxBy(one => one.Bytes)!.Barcode} available, or prepare")
-                + " a blank one with \"scoutfs-archiver tape label BARCODE\".");
     }
 }

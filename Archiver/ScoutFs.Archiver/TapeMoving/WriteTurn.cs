@@ -11,18 +11,22 @@ using ScoutFs.Tape.Scsi;
 
 namespace ScoutFs.Archiver.TapeMoving;
 
-/// <summary>Appends bundles to one cartridge, flushes the drive, reads them back, and only then records their places.
+/// <summary>Has objects appended to one cartridge, on this host or another, and records their places only after a
+/// <see cref="WritePass"/> has read them back. After a failure it can run again, for the objects that are left.
 /// </summary>
 /// <param name="pool">The store.</param>
 /// <param name="snapshot">The source of the objects.</param>
+/// <param name="entries">The objects, of which it writes the first.</param>
 /// <param name="digest">If it is not null, the objects are a checkpoint, which counts only as a whole.</param>
-internal sealed class WriteTurn(TapePool pool, StoreSnapshot snapshot, string? digest)
+internal sealed class WriteTurn(
+    TapePool pool, StoreSnapshot snapshot, IReadOnlyList<BundleEntry> entries, string? digest)
 {
     /// <summary>Concurrent calls to the cache.</summary>
     public const int ParallelCount = 16;
 
-    // After this time of writing, a task that waits gets the drive.
-    private static readonly TimeSpan Turn = TimeSpan.FromMinutes(5);
+    // The records of one bundle are written while the drive reads the next.
+    private Task _recording = Task.CompletedTask;
+    private int _recordedCount;
 
     /// <summary>The objects that are on tape now.</summary>
     public HashSet<BundleEntry> Done { get; } = [];
@@ -33,64 +37,106 @@ internal sealed class WriteTurn(TapePool pool, StoreSnapshot snapshot, string? d
     /// <summary>One that has filled an empty cartridge.</summary>
     public BundleEntry? TooLarge { get; private set; }
 
-    /// <summary>Writes the first objects of a list.</summary>
-    public async Task RunAsync(
-        MountedTape tape, Cartridge cartridge, IReadOnlyList<BundleEntry> entries, CancellationToken end)
+    /// <summary>Writes with a drive of this host.</summary>
+    public Task RunAsync(MountedTape tape, Cartridge cartridge, CancellationToken end) => RunAsync(
+        cartridge,
+        async order => (await new WritePass(order, pool.Counters, pool.Time)
+        {
+            Open = entry => snapshot.OpenAsync(entry, end),
+            Begin = _ => BeginAsync(order, end),
+            Advance = progress => Advance(order, progress, end),
+            ShouldYield = tape.ShouldYield,
+        }.RunAsync(tape, end), null),
+        end);
+
+    /// <summary>Has another host write.</summary>
+    public Task RunAsync(DriveLender.Loan loan, Cartridge cartridge, Func<bool> shouldYield, CancellationToken end) =>
+        RunAsync(
+            cartridge,
+            order => loan.WriteAsync(
+                order,
+                snapshot.CopyRoot(),
+                () => BeginAsync(order, end),
+                progress => Advance(order, progress, end),
+                shouldYield,
+                end),
+            end);
+
+    private async Task RunAsync(
+        Cartridge cartridge,
+        Func<WriteOrder, Task<(WriteProgress Progress, TapeException? SourceFault)>> write,
+        CancellationToken end)
     {
-        long sequence = await pool.NextSequenceAsync(end);
-        await tape.ProveEndAsync(cartridge.Label, cartridge.LastFile, cartridge.Sequence);
-        bool wasEmpty = tape.EndFile == 1;
-        _ = await pool.UpdateAsync(cartridge.Barcode, one => one with { Sequence = sequence }, end);
-
-        var bundles = new List<Bundle>();
-        long start = pool.Time.GetTimestamp();
-        foreach (var members in Split(entries))
+        if (Split(entries.Except(Done).Except(Unreadable)).ToList() is not [_, ..] bundles)
+            return;
+        var order = new WriteOrder(cartridge, await pool.NextSequenceAsync(end), digest is not null, bundles);
+        (_recording, _recordedCount) = (Task.CompletedTask, 0);
+        try
         {
-            if (tape.IsNearEnd || (pool.Library.IsContended && pool.Time.GetElapsedTime(start) > Turn))
-                break;
-            var header = new BundleHeader(
-                BundleHeader.CurrentFormat,
-                cartridge.Label, tape.EndFile, sequence, digest is not null, cartridge.Verified);
-
-            // A scan reads only the objects that stay in the cache, so they come first. The order of the other keys is
-            // that in which a folder was written, and is likely to be read.
-            var sorted = members.OrderBy(one => TapeKeys.IsEvictable(one.Key) ? one.Key : "", StringComparer.Ordinal);
-            bundles.Add(Bundle.Of(header, [.. snapshot.Root, .. sorted]));
-            await BundleWriter.WriteAsync(
-                tape, bundles[^1], entry => snapshot.OpenAsync(entry, end), bytes => pool.Written.Add(bytes), end);
+            var (progress, sourceFault) = await write(order);
+            await _recording.WaitAsync(CancellationToken.None);
+            await JudgeAsync(order, progress, sourceFault, end);
         }
-
-        await tape.FlushAsync();
-        var counts = new List<int>();
-        foreach (var bundle in bundles)
-            counts.Add(await tape.ReadBackAsync(bundle, bytes => pool.Read.Add(bytes), end));
-        foreach (var (bundle, count) in bundles.Zip(counts).Where(pair => pair.Second > 0))
-            await RecordAsync(bundle, count, end);
-
-        string? note = tape.HasPartitions ? "Only its first partition is used. Repack and reuse it." : null;
-        if (tape.IsNearEnd)
-            _ = await pool.UpdateAsync(cartridge.Barcode, one => one.Close(CartridgeState.Full, note), end);
-        foreach (var (bundle, count) in bundles.Zip(counts).Where(pair => pair.Second < pair.First.Members.Count))
+        finally
         {
-            var failed = bundle.Members[count].Entry;
-            if (!await snapshot.IsIntactAsync(failed, end))
-                Unreadable.Add(failed);
-            else if (!tape.IsNearEnd || bundle != bundles[^1])
-                throw new TapeException(TapeFault.Medium,
-                    $"{cartridge.Barcode} does not return what was just written. Check the drive and its adapter.");
-            else if (wasEmpty && Done.Count + Unreadable.Count == 0)
-                TooLarge = failed;
+            await _recording.WaitAsync(CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    private IEnumerable<List<BundleEntry>> Split(IEnumerable<BundleEntry> entries)
+    private Task<Cartridge> BeginAsync(WriteOrder order, CancellationToken end) =>
+        pool.UpdateAsync(order.Cartridge.Barcode, one => one with { Sequence = order.Sequence, Doubt = null }, end);
+
+    private void Advance(WriteOrder order, WriteProgress progress, CancellationToken end)
+    {
+        for (; _recordedCount < progress.Counts.Count; _recordedCount++)
+        {
+            var (before, index) = (_recording, _recordedCount);
+            _recording = Task.Run(
+                async () =>
+                {
+                    await before;
+                    if (progress.Counts[index] > 0)
+                        await RecordAsync(order.LayOut(index, progress.FirstFile), progress.Counts[index], end);
+                },
+                CancellationToken.None);
+        }
+    }
+
+    private async Task JudgeAsync(
+        WriteOrder order, WriteProgress progress, TapeException? sourceFault, CancellationToken end)
+    {
+        string barcode = order.Cartridge.Barcode;
+        string? note = progress.HasPartitions ? "Only its first partition is used. Repack and reuse it." : null;
+        if (progress.IsNearEnd)
+            _ = await pool.UpdateAsync(barcode, one => one.Close(CartridgeState.Full, note), end);
+        foreach (var (index, count) in progress.Counts.Index().Where(one => one.Item < order.Bundles[one.Index].Count))
+        {
+            var failed = order.Bundles[index][count];
+            if (!await snapshot.IsIntactAsync(failed, end))
+            {
+                Unreadable.Add(failed);
+            }
+            else if (sourceFault is not null || !progress.IsNearEnd || index < progress.Counts.Count - 1)
+            {
+                throw sourceFault ?? new TapeException(
+                    TapeFault.Medium,
+                    $"{barcode} does not return what was just written. Check the drive and its adapter.");
+            }
+            else if (progress.FirstFile == 1 && Done.Count + Unreadable.Count == 0)
+            {
+                TooLarge = failed;
+            }
+        }
+    }
+
+    private IEnumerable<IReadOnlyList<BundleEntry>> Split(IEnumerable<BundleEntry> left)
     {
         var (members, bytes) = (new List<BundleEntry>(), 0L);
-        foreach (var entry in entries)
+        foreach (var entry in left)
         {
             if (digest is null && bytes >= pool.Settings.BundleBytes)
             {
-                yield return members;
+                yield return Arrange();
                 (members, bytes) = ([], 0);
             }
 
@@ -98,7 +144,11 @@ internal sealed class WriteTurn(TapePool pool, StoreSnapshot snapshot, string? d
             bytes += entry.Bytes;
         }
 
-        yield return members;
+        if (members.Count > 0)
+            yield return Arrange();
+
+        // A scan reads only the objects that stay in the cache, so they come first.
+        List<BundleEntry> Arrange() => [.. snapshot.Root, .. members.OrderBy(one => TapeKeys.IsEvictable(one.Key))];
     }
 
     private async Task RecordAsync(Bundle bundle, int count, CancellationToken end)
@@ -120,8 +170,15 @@ internal sealed class WriteTurn(TapePool pool, StoreSnapshot snapshot, string? d
             Concurrency.Of(ParallelCount, end),
             async (member, token) => await pool.Cache.WritePlaceAsync(TapePlace.Of(header, member), token));
         await pool.Cache.Medium.FlushAsync(end);
-        snapshot.WrittenParts.UnionWith(good.Select(member => member.Entry.Key).Where(TapeKeys.IsPart));
-        if (isWhole || digest is null)
-            Done.UnionWith(good.Skip(snapshot.Root.Count).Select(member => member.Entry));
+        foreach (string part in good.Select(member => member.Entry.Key).Where(TapeKeys.IsPart))
+            snapshot.WrittenParts[part] = true;
+        if (!isWhole && digest is not null)
+            return;
+        var written = good.Skip(snapshot.Root.Count).Select(member => member.Entry).ToList();
+        Done.UnionWith(written);
+        await Parallel.ForEachAsync(
+            written.Where(entry => TapeKeys.IsVersioned(entry.Key)),
+            Concurrency.Of(ParallelCount, end),
+            async (entry, token) => await pool.Cache.DequeueAsync(entry, token));
     }
 }

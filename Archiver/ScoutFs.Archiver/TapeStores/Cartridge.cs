@@ -20,11 +20,11 @@ internal sealed record Cartridge(TapeLabel Label, CartridgeState State, IReadOnl
 
     /// <summary>What is on it needs no other place.</summary>
     [JsonIgnore]
-    public bool IsKept => State is CartridgeState.Open or CartridgeState.Full or CartridgeState.Closed;
+    public bool IsKept => State is CartridgeState.Open or CartridgeState.Full or CartridgeState.Closed && Doubt is null;
 
     /// <summary>Its copies count for a release.</summary>
     [JsonIgnore]
-    public bool IsTrusted => IsKept || State == CartridgeState.Draining;
+    public bool IsTrusted => IsKept || (State == CartridgeState.Draining && Doubt is null);
 
     /// <summary>The last file whose index was read back.</summary>
     public int LastFile { get; init; }
@@ -47,6 +47,23 @@ internal sealed record Cartridge(TapeLabel Label, CartridgeState State, IReadOnl
 
     /// <summary>When it was given up. Only a later check of the volume tells what that has cost.</summary>
     public DateTimeOffset? LostAt { get; init; }
+
+    /// <summary>Why no drive has read its label at the last attempt; null: one has. The drives may be the cause, so
+    /// its copies do not count only until the next successful mount.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Doubt { get; init; }
+
+    /// <summary>An administrator has closed it, so no verification opens it again.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsSealed { get; init; }
+
+    /// <summary>When all of it was last verified; null: never.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? VerifiedAt { get; init; }
+
+    /// <summary>All its data has been read since this time.</summary>
+    [JsonIgnore]
+    public DateTimeOffset CheckedAt => VerifiedAt ?? DateTimeOffset.FromUnixTimeMilliseconds(Label.Sequence);
 
     /// <summary>The reason for its state, if that is unusual.</summary>
     public string? Note { get; init; }
@@ -90,6 +107,8 @@ internal sealed record Cartridge(TapeLabel Label, CartridgeState State, IReadOnl
             $"The cache does not know all that is on {Barcode}. Run \"scoutfs-archiver tape scan {Barcode}\".",
         CartridgeState.Suspect => $"{Note} Check the cartridge, and run \"scoutfs-archiver tape verify {Barcode}\"."
             + " If its data is gone, run \"tape forget\".",
+        not (CartridgeState.Empty or CartridgeState.Lost) when Doubt is not null =>
+            $"{Doubt} Then run \"scoutfs-archiver tape verify {Barcode}\". Its copies do not count until it is read.",
         not (CartridgeState.Empty or CartridgeState.Lost) when IsDamaged =>
             $"{Barcode} has unreadable data. Clean the drives, and run \"scoutfs-archiver tape verify {Barcode}\". If "
             + "that fails, \"verify\" replaces the copies, and \"tape repack\" moves the rest.",

@@ -12,7 +12,7 @@ internal enum CartridgeState
     /// <summary>It has reached its end.</summary>
     Full,
 
-    /// <summary>It is protected or has had an error, so it is only read.</summary>
+    /// <summary>It is protected, has had an error, or an administrator has closed it, so it is only read.</summary>
     Closed,
 
     /// <summary>It has contradicted its record. Its copies do not count until it is verified.</summary>

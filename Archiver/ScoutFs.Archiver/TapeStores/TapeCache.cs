@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.IO;
 using System.Linq;
 using System.Runtime.CompilerServices;
 using System.Text;
@@ -7,8 +8,10 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Tape.Format;
+using ScoutFs.Tape.Libraries;
 
 namespace ScoutFs.Archiver.TapeStores;
 
@@ -233,6 +236,26 @@ internal sealed class TapeCache(IObjectStore medium, TimeProvider time, Action? 
         await DeleteAsync(TapeKeys.Stuck + TapeKeys.NameOf(entry), end);
         await DeleteAsync(TapeKeys.Queue + TapeKeys.NameOf(entry), end);
     }
+
+    /// <summary>Opens the bytes of a version. The stream ends early where a read fails.</summary>
+    public async Task<Stream> OpenAsync(BundleEntry entry, Action<StoreException> fail, CancellationToken end)
+    {
+        var stream = await Attempt.OrDefaultAsync(
+            () => medium.OpenAsync(TapeKeys.BytesOf(entry), 0, null, end), NoteFailure) ?? Stream.Null;
+        return ReadOnlyStream.Of(stream, (buffer, token) =>
+            new(Attempt.OrDefaultAsync(() => stream.ReadAsync(buffer, token).AsTask(), NoteFailure)));
+
+        bool NoteFailure(Exception exception)
+        {
+            if (exception is StoreException cause)
+                fail(cause);
+            return exception is StoreException;
+        }
+    }
+
+    /// <summary>The health of the drives; empty if nothing is known.</summary>
+    public async Task<IReadOnlyList<DriveHealth>> ReadDrivesAsync(CancellationToken end) =>
+        await medium.TryReadJsonAsync(TapeKeys.Drives, TapeJson.Default.IReadOnlyListDriveHealth, end) ?? [];
 
     /// <summary>The status of the mover.</summary>
     public async Task<TapeStatus> ReadStatusAsync(CancellationToken end)

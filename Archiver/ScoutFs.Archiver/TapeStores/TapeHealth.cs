@@ -19,12 +19,17 @@ internal static class TapeHealth
     private static readonly TimeSpan MaxWriteTime = TimeSpan.FromHours(6);
 
     /// <summary>Reads the state. Data from before <paramref name="due"/> should be on its way to tape.</summary>
-    public static async Task<MediaHealth> ReadAsync(TapeCache cache, DateTimeOffset due, CancellationToken end)
+    public static async Task<MediaHealth> ReadAsync(
+        TapeCache cache, DateTimeOffset due, bool hasScratchPool, CancellationToken end)
     {
         var status = await cache.ReadStatusAsync(end);
         bool isRunning = status.Time is not null, isOverdue = false;
         List<string> problems = [.. status.Wanted.Select(TapeStatus.AskFor), .. status.Problems];
         problems.AddRange(status.Conflicts ?? []);
+        var drives = await cache.ReadDrivesAsync(end);
+        problems.AddRange(drives.Select(drive => drive.FindProblem()).OfType<string>());
+        if (drives.Count > 0 && drives.All(drive => drive.IsDisabled))
+            problems.Add("All drives are disabled. Run \"scoutfs-archiver tape enable DRIVE\".");
         var cartridges = await cache.ListCartridgesAsync(end);
         var lostAt = cartridges.Where(one => one.State == CartridgeState.Lost).Max(one => one.LostAt);
         problems.AddRange(cartridges.Select(one => one.FindProblem()).OfType<string>());
@@ -46,7 +51,7 @@ internal static class TapeHealth
         if (!isRunning && await cache.ListAsync(TapeKeys.Requests, end)
             .AnyAsync(async (entry, token) => !await cache.IsCachedAsync(entry, token), end))
             problems.Add($"Data was requested from tape. {NoMover}");
-        if (bytes > 0 && !cartridges.Exists(one => one.State == CartridgeState.Open))
+        if (bytes > 0 && !hasScratchPool && !cartridges.Exists(one => one.State == CartridgeState.Open))
             problems.Add("Data waits for tape, but no cartridge is open. Run \"scoutfs-archiver tape label BARCODE\".");
         if (isOverdue)
             problems.Add($"Data is overdue for tape. {(isRunning ? $"See the log on {status.Host}." : NoMover)}");

@@ -1,4 +1,6 @@
+using System.Collections.Generic;
 using System.Text.Json.Serialization;
+using ScoutFs.Tape.Libraries;
 
 namespace ScoutFs.Archiver.TapeStores;
 
@@ -8,6 +10,13 @@ namespace ScoutFs.Archiver.TapeStores;
     UseStringEnumConverter = true,
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(DriveLoan))]
+[JsonSerializable(typeof(DriveLoan.Grant))]
+[JsonSerializable(typeof(DriveLoan.Report))]
+[JsonSerializable(typeof(DriveLoan.Result), TypeInfoPropertyName = "LoanResult")]
+[JsonSerializable(typeof(DriveOffer))]
+[JsonSerializable(typeof(FinishedJob))]
+[JsonSerializable(typeof(IReadOnlyList<DriveHealth>))]
 [JsonSerializable(typeof(TapeCheckpoint))]
 [JsonSerializable(typeof(TapeJob))]
 [JsonSerializable(typeof(TapeJobReply))]

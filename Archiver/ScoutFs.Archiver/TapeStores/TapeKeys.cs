@@ -47,6 +47,12 @@ internal static class TapeKeys
     /// <summary>Folder of the <see cref="Cartridge"/> records.</summary>
     public const string Cartridges = "tape/cartridges/";
 
+    /// <summary>The health of the drives.</summary>
+    public const string Drives = "tape/drives";
+
+    /// <summary>What <see cref="DirectoryOf"/> returns for an object of several directories or none.</summary>
+    public const string NoDirectory = "000000";
+
     private const int TimeDigits = 12;
     private const int VersionDigits = 32;
 
@@ -60,9 +66,13 @@ internal static class TapeKeys
     public static bool IsPart(string key) =>
         ObjectKind.Find(key)?.Tape == OnTape.Once && ObjectKind.NamesOf(key) is [_];
 
-    /// <summary>A unique version that sorts by time.</summary>
-    public static string NewVersion(DateTimeOffset time) =>
-        $"{time.ToUnixTimeMilliseconds():x12}{UniqueIds.New():n}"[..VersionDigits];
+    /// <summary>A unique version that sorts by time, and ends with a part of its directory's inode number.</summary>
+    public static string NewVersion(DateTimeOffset time, ulong directory) =>
+        $"{time.ToUnixTimeMilliseconds():x12}{UniqueIds.New():n}"[..(VersionDigits - NoDirectory.Length)]
+        + $"{directory & 0xffffff:x6}";
+
+    /// <summary>The same for all objects from one directory.</summary>
+    public static string DirectoryOf(BundleEntry entry) => entry.Version[^NoDirectory.Length..];
 
     /// <summary>The version of a catalogue part, whose key determines its contents.</summary>
     public static string VersionOfPart(string key) =>

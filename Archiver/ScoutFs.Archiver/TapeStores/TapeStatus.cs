@@ -32,6 +32,9 @@ internal sealed record TapeStatus(
     /// <summary>The protections that drives lack; null in the status of a version before 1.3.0.</summary>
     public IReadOnlyList<string>? Weaknesses { get; init; }
 
+    /// <summary>The drives; null in the status of an earlier version.</summary>
+    public IReadOnlyList<DriveStatus>? Drives { get; init; }
+
     /// <summary>Asks an operator for a cartridge.</summary>
     public static string AskFor(string barcode) => $"The cartridge {barcode} is needed. Insert it into the drive, or "
         + "into a port of the library and run \"scoutfs-archiver tape import\".";
@@ -41,6 +44,10 @@ internal sealed record TapeStatus(
         Inventory.FirstOrDefault(one => one.Barcode == barcode)?.Location ?? "outside";
 
     /// <summary>The part of the status that remains true after the mover has stopped.</summary>
-    public TapeStatus AsStopped() =>
-        new(Host, Inventory, [], [], [], false) { Conflicts = Conflicts, Weaknesses = Weaknesses };
+    public TapeStatus AsStopped() => new(Host, Inventory, [], [], [], false)
+    {
+        Conflicts = Conflicts,
+        Weaknesses = Weaknesses,
+        Drives = Drives?.Select(drive => drive with { Activity = null }).ToList(),
+    };
 }

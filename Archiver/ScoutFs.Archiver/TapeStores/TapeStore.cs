@@ -30,6 +30,9 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
     private readonly KeyedLock<string> _checking = new();
     private volatile Tuple<TapeStatus, long>? _status;
 
+    /// <summary>The mover labels blank cartridges by itself.</summary>
+    public bool HasScratchPool { get; init; }
+
     private TapeCache Cache => field ??= new TapeCache(Inner, time);
 
     /// <inheritdoc/>
@@ -172,7 +175,7 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
 
     /// <inheritdoc/>
     public override async Task<MediaHealth?> ReadMediaHealthAsync(CancellationToken cancellationToken) =>
-        await TapeHealth.ReadAsync(Cache, time.GetUtcNow() - delay, cancellationToken);
+        await TapeHealth.ReadAsync(Cache, time.GetUtcNow() - delay, HasScratchPool, cancellationToken);
 
     /// <inheritdoc/>
     protected override async ValueTask<IObjectWriter> CreateAsync(
@@ -189,9 +192,10 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
         if (TapeKeys.IsEvictable(key) && (!SegmentManifest.IsSegment(key) || key.TrimEnd('0')[^1] == '/')
             && (await ReadStatusAsync(cancellationToken)).IsBehind)
             throw new StoreException($"{Name} takes no data while half of its tape.cacheSize waits for tape.");
-        return TapeKeys.IsVersioned(key)
-            ? new Writer(this, new BundleEntry("", 0, TapeKeys.NewVersion(time.GetUtcNow()), key), expectedBytes)
-            : Inner.Create(TapeKeys.StoredKeyOf(key), expectedBytes);
+        if (!TapeKeys.IsVersioned(key))
+            return Inner.Create(TapeKeys.StoredKeyOf(key), expectedBytes);
+        string version = TapeKeys.NewVersion(time.GetUtcNow(), SourceDirectory.Ino);
+        return new Writer(this, new BundleEntry("", 0, version, key), expectedBytes);
     }
 
     /// <summary>A catalogue part that is repaired goes to tape again.</summary>

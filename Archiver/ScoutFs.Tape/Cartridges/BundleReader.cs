@@ -13,6 +13,8 @@ using ScoutFs.Tape.Scsi;
 namespace ScoutFs.Tape.Cartridges;
 
 /// <summary>Reads bundles. A medium error is retried once, from the label; all other failures are thrown.</summary>
+/// <remarks>Except in a read-back, data counts as unreadable only after another drive has tried, if there is one. The
+/// exception that ends the turn for that must reach the library.</remarks>
 public static class BundleReader
 {
     private const int MaxIndexBytes = 64 << 20;
@@ -23,7 +25,7 @@ public static class BundleReader
         this MountedTape tape, int file, CancellationToken cancellationToken)
     {
         (bool Exists, Bundle? Bundle) found = (true, null);
-        _ = await TwiceAsync(tape, async () =>
+        _ = await TwiceAsync(tape, (file, 0), async () =>
         {
             try
             {
@@ -51,7 +53,7 @@ public static class BundleReader
         var (count, offset) = (0, 0L);
         foreach (var (name, text) in bundle.ListTexts())
         {
-            if (!await HasAsync([.. bundle.TarHeaderOf(name, text.Length), .. text]))
+            if (!await HasBytesAsync([.. bundle.TarHeaderOf(name, text.Length), .. text]))
                 return 0;
             offset += PaxHeader.SpaceOf(text.Length);
         }
@@ -59,15 +61,15 @@ public static class BundleReader
         foreach (var member in bundle.Members)
         {
             offset = member.Offset - PaxHeader.Bytes;
-            if (!await HasAsync(bundle.TarHeaderOf(member.Entry.Key, member.Entry.Bytes))
-                || !await tape.VerifyAsync(member, progress, cancellationToken))
+            if (!await HasBytesAsync(bundle.TarHeaderOf(member.Entry.Key, member.Entry.Bytes))
+                || !await tape.TwiceAsync(null, () => tape.HasAsync(member, progress, cancellationToken)))
                 break;
             count++;
         }
 
         return count;
 
-        Task<bool> HasAsync(byte[] expected) => tape.TwiceAsync(async () =>
+        Task<bool> HasBytesAsync(byte[] expected) => tape.TwiceAsync(null, async () =>
         {
             int equalBytes = 0;
             await foreach (var piece in ReadAsync(tape, bundle.Header.File, offset, expected.Length))
@@ -79,14 +81,7 @@ public static class BundleReader
     /// <summary>Whether a member has its length and checksum.</summary>
     public static Task<bool> VerifyAsync(
         this MountedTape tape, BundleMember member, Action<int> progress, CancellationToken cancellationToken) =>
-        tape.TwiceAsync(() => tape.CopyAsync(
-            member,
-            bytes =>
-            {
-                progress(bytes.Length);
-                return default;
-            },
-            cancellationToken));
+        tape.TwiceAsync((member.File, member.Offset), () => tape.HasAsync(member, progress, cancellationToken));
 
     /// <summary>Passes a member to a consumer, once, and returns whether it had its length and checksum.</summary>
     public static async Task<bool> CopyAsync(
@@ -107,7 +102,11 @@ public static class BundleReader
     }
 
     /// <summary>Repeats a read that returns false or meets a medium error. Returns whether it has succeeded.</summary>
-    public static async Task<bool> TwiceAsync(this MountedTape tape, Func<Task<bool>> read)
+    /// <param name="tape">The tape.</param>
+    /// <param name="place">What is read; null: no other drive is to try.</param>
+    /// <param name="read">The read.</param>
+    public static async Task<bool> TwiceAsync(
+        this MountedTape tape, (int File, long Offset)? place, Func<Task<bool>> read)
     {
         for (bool isRepeated = false; ; isRepeated = true)
         {
@@ -116,16 +115,32 @@ public static class BundleReader
                 if (await read())
                     return true;
             }
-            catch (TapeException exception) when (exception.Fault == TapeFault.Medium || exception.IsKeyMissing)
+            catch (TapeException exception)
+                when (exception is { Fault: TapeFault.Medium, IsOfLabel: false } or { IsKeyMissing: true })
             {
                 // The same as a wrong checksum.
             }
 
             if (isRepeated)
-                return false;
+                break;
             tape.ForgetPosition();
         }
+
+        if (place is var (file, offset))
+            tape.ReportUnreadable(file, offset);
+        return false;
     }
+
+    private static Task<bool> HasAsync(
+        this MountedTape tape, BundleMember member, Action<int> progress, CancellationToken cancellationToken) =>
+        tape.CopyAsync(
+            member,
+            bytes =>
+            {
+                progress(bytes.Length);
+                return default;
+            },
+            cancellationToken);
 
     private static async Task<Bundle?> ParseAsync(MountedTape tape, int file, CancellationToken cancellationToken)
     {

@@ -16,6 +16,8 @@ public sealed class MountedTape(TapeDrive drive, MediumState medium, TimeProvide
     // A MODE SELECT from the same host raises no unit attention, so the mode is polled at this interval.
     private const int UncheckedBlocks = 32;
 
+    private const int MaxSearchedFile = 4096;
+
     // The host's kernel may consume the unit attention of a reset. No drive resets and rewinds in less than this.
     private static readonly TimeSpan UncheckedPause = TimeSpan.FromMilliseconds(250);
 
@@ -51,32 +53,21 @@ public sealed class MountedTape(TapeDrive drive, MediumState medium, TimeProvide
         ? next.File
         : throw new InvalidOperationException("A tape was about to be written without a proof of its position.");
 
-    /// <summary>Rewinds, and reads the label. If that is unreadable, its copy in the first bundle counts.</summary>
+    /// <summary>Whether another task waits for the drive, so that a writer should end its turn.</summary>
+    public Func<bool> ShouldYield { get; internal set; } = static () => false;
+
+    /// <summary>The drive refuses to write before the end of the data, or says so.</summary>
+    public bool IsAppendOnly => drive.Modes.IsAppendOnly;
+
+    /// <summary>Gets the file and offset of what cannot be read, before that counts. It throws if another drive
+    /// should try first.</summary>
+    internal Action<int, long>? Unreadable { get; set; }
+
+    /// <summary>Rewinds, and reads the label. If that is unreadable, its copy in a bundle counts.</summary>
     public async Task IdentifyAsync()
     {
-        (Content, Label) = (TapeContent.Unreadable, null);
-        HasPartitions = await drive.Modes.HasPartitionsAsync();
-        for (int file = 0; file < 2 && Content == TapeContent.Unreadable; file++)
-        {
-            try
-            {
-                await RewindAsync();
-                var outcome = await SpaceToAsync(file) ? await ReadNextAsync() : ReadOutcome.EndOfData;
-                bool isBlank = outcome == ReadOutcome.EndOfData && !HasPartitions;
-                if (outcome == ReadOutcome.Block && BundleHeader.TryParse(_block) is { } header && header.File == file)
-                    (Content, Label) = (TapeContent.Labeled, header.Label);
-                else if (file == 0)
-                    Content = isBlank ? TapeContent.Blank : TapeContent.Foreign;
-            }
-            catch (TapeException exception) when (exception.IsKeyMissing)
-            {
-                Content = TapeContent.Encrypted;
-            }
-            catch (TapeException exception) when (exception.Fault == TapeFault.Medium)
-            {
-                // It stays unreadable.
-            }
-        }
+        await FindLabelAsync();
+        ReportUnreadableLabel();
     }
 
     /// <summary>Fails unless it has a certain label.</summary>
@@ -84,6 +75,15 @@ public sealed class MountedTape(TapeDrive drive, MediumState medium, TimeProvide
     {
         if (Label == expected)
             return;
+        if (Content == TapeContent.Unreadable)
+        {
+            throw new TapeException(
+                TapeFault.Medium, $"The drive {drive.Name} cannot read the label of {expected.Barcode}. Clean the drive.")
+            {
+                IsOfLabel = true,
+            };
+        }
+
         string found = Label is null ? $"is {Content}".ToLowerInvariant()
             : Label.Barcode == expected.Barcode ? "has another label of that name"
             : $"is labeled {Label.Barcode}";
@@ -167,6 +167,42 @@ public sealed class MountedTape(TapeDrive drive, MediumState medium, TimeProvide
         _next = next;
     }
 
+    /// <summary>Tries to overwrite the label of a test cartridge, and returns whether the drive has refused.</summary>
+    public async Task<bool> RefusesOverwriteAsync()
+    {
+        await IdentifyAsync();
+        if (Label is not { IsOfTest: true })
+            throw new TapeException(TapeFault.Reset, $"The cartridge in {drive.Name} has lost its test label.");
+
+        // The label's own block is written, so that the cartridge remains a test cartridge.
+        await RewindAsync();
+        ForgetPosition();
+        try
+        {
+            _ = await drive.WriteAsync(_block);
+            _ = await drive.FlushAsync();
+            return false;
+        }
+        catch (TapeException exception) when (exception.Fault is TapeFault.Reset or TapeFault.Protected)
+        {
+            return true;
+        }
+    }
+
+    /// <summary>Passes an unreadable label to <see cref="Unreadable"/>.</summary>
+    internal void ReportUnreadableLabel()
+    {
+        if (Content == TapeContent.Unreadable)
+            Unreadable?.Invoke(0, 0);
+    }
+
+    /// <summary>Passes a place to <see cref="Unreadable"/>, unless its file was cut short.</summary>
+    internal void ReportUnreadable(int file, long offset)
+    {
+        if (_cut.File != file || !_cut.IsConfirmed)
+            Unreadable?.Invoke(file, offset);
+    }
+
     /// <summary>Appends a block, or a file mark if it is empty.</summary>
     internal async ValueTask WriteAsync(ReadOnlyMemory<byte> block)
     {
@@ -186,6 +222,38 @@ public sealed class MountedTape(TapeDrive drive, MediumState medium, TimeProvide
         long now = time.GetTimestamp();
         IsNearEnd |= block.IsEmpty ? await drive.WriteFileMarkAsync() : await drive.WriteAsync(block);
         (_next, _proof) = (block.IsEmpty ? (file + 1, 0) : (file, number + 1), (position + 1, now));
+    }
+
+    private async Task FindLabelAsync()
+    {
+        (Content, Label) = (TapeContent.Unreadable, null);
+        HasPartitions = await drive.Modes.HasPartitionsAsync();
+
+        // A drive may take minutes to give up on a block, so the search soon takes long steps.
+        for (int file = 0; file <= MaxSearchedFile && Content == TapeContent.Unreadable; file += file < 8 ? 1 : file)
+        {
+            try
+            {
+                await RewindAsync();
+                var outcome = await SpaceToAsync(file) ? await ReadNextAsync() : ReadOutcome.EndOfData;
+                bool isBlank = outcome == ReadOutcome.EndOfData && !HasPartitions;
+                if (outcome == ReadOutcome.Block && BundleHeader.TryParse(_block) is { } header && header.File == file)
+                    (Content, Label) = (TapeContent.Labeled, header.Label);
+                else if (file == 0)
+                    Content = isBlank ? TapeContent.Blank : TapeContent.Foreign;
+                else if (outcome == ReadOutcome.EndOfData)
+                    break;
+            }
+            catch (TapeException exception) when (exception.IsKeyMissing)
+            {
+                Content = TapeContent.Encrypted;
+            }
+            catch (TapeException exception) when (exception.Fault == TapeFault.Medium)
+            {
+                if (exception.IsEndMissing)
+                    break;
+            }
+        }
     }
 
     private async Task FindEndAsync(TapeLabel label, int lastFile, long lastSequence)
@@ -252,7 +320,7 @@ public sealed class MountedTape(TapeDrive drive, MediumState medium, TimeProvide
             return true;
 
         var label = Label ?? throw new TapeException(TapeFault.Reset, $"The label in {drive.Name} was not read.");
-        await IdentifyAsync();
+        await FindLabelAsync();
         Require(label);
         if (_next!.Value.File > file)
             await RewindAsync();

@@ -8,4 +8,8 @@ namespace ScoutFs.Tape.Devices;
 /// <param name="Source">The address that the cartridge came from, if the changer knows it.</param>
 /// <param name="Serial">A drive's serial number; empty if the changer reports none.</param>
 public sealed record ChangerElement(
-    ElementKind Kind, int Address, bool IsFull, string Barcode, int? Source, string Serial);
+    ElementKind Kind, int Address, bool IsFull, string Barcode, int? Source, string Serial)
+{
+    /// <summary>The changer says that its robot cannot reach this slot. Some changers say so of all.</summary>
+    public bool IsBlocked { get; init; }
+}

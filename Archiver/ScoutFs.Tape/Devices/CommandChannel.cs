@@ -47,7 +47,10 @@ internal sealed class CommandChannel(IScsiDevice device)
         catch (TapeException error)
         {
             HasChanged = true;
-            throw new TapeException(error.Fault, $"{device.Name}: {name} failed. {error.Message}", error);
+            throw new TapeException(error.Fault, $"{device.Name}: {name} failed. {error.Message}", error)
+            {
+                IsOfPath = true,
+            };
         }
 
         HasChanged |= response.Key == SenseKey.UnitAttention;

@@ -35,7 +35,7 @@ public static class DeviceFinder
     public static async Task<(IScsiDevice Device, DeviceIdentity Identity)> OpenAsync(
         IScsiBus bus, string pathOrSerial, bool isChanger)
     {
-        bool isPath = pathOrSerial.AsSpan().ContainsAny('/', '\\') || bus.List().Contains(pathOrSerial);
+        bool isPath = IsPath(bus, pathOrSerial);
         string path = isPath ? pathOrSerial : await FindAsync(bus, pathOrSerial, isChanger);
         var device = await bus.OpenAsync(path, isExclusive: !isChanger);
         try
@@ -53,6 +53,18 @@ public static class DeviceFinder
             throw;
         }
     }
+
+    /// <summary>The serial number of a drive, which is opened for shared use; null if this host does not reach it.
+    /// </summary>
+    public static async Task<string?> FindSerialAsync(IScsiBus bus, string pathOrSerial)
+    {
+        bool isPath = IsPath(bus, pathOrSerial);
+        var found = await DiscoverAsync(bus, isPath ? [pathOrSerial] : bus.List(), _ => { });
+        return found.FirstOrDefault(one => !one.IsChanger && (isPath || one.Serial == pathOrSerial))?.Serial;
+    }
+
+    private static bool IsPath(IScsiBus bus, string name) =>
+        name.AsSpan().ContainsAny('/', '\\') || bus.List().Contains(name);
 
     // A device with two ports has two paths, and either will do.
     private static async Task<string> FindAsync(IScsiBus bus, string serial, bool isChanger)
@@ -85,5 +97,5 @@ public static class DeviceFinder
     private static string NameOf(bool isChanger) => isChanger ? "changer" : "tape drive";
 
     private static TapeException Failure(TapeFault fault, string cause) =>
-        new(fault, cause + " List the devices with \"scoutfs-archiver tape discover\".");
+        new(fault, cause + " List the devices with \"scoutfs-archiver tape discover\".") { IsOfPath = true };
 }

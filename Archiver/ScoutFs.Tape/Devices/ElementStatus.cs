@@ -57,9 +57,18 @@ internal static class ElementStatus
             isFull,
             isFull && hasBarcode ? CommandChannel.ReadText(descriptor.Slice(FixedBytes, BarcodeBytes)) : "",
             isFull && (descriptor[9] & 0x80) != 0 ? BinaryPrimitives.ReadUInt16BigEndian(descriptor[10..]) : null,
-            kind == ElementKind.Drive ? ParseSerial(descriptor[Math.Min(identifierAt, descriptor.Length)..]) : "");
+            kind == ElementKind.Drive ? FindSerial(descriptor, hasBarcode, identifierAt) : "")
+        {
+            IsBlocked = kind != ElementKind.Drive && (descriptor[2] & 8) == 0,
+        };
         return (element, kind == ElementKind.Drive || !(lacksMagazine || isDisabled));
     }
+
+    // Some libraries announce an alternate volume tag, and leave it out.
+    private static string FindSerial(ReadOnlySpan<byte> descriptor, bool hasBarcode, int identifierAt) =>
+        ParseSerial(descriptor[Math.Min(identifierAt, descriptor.Length)..]) is { Length: > 0 } serial
+            ? serial
+            : ParseSerial(descriptor[Math.Min(FixedBytes + (hasBarcode ? TagBytes : 0), descriptor.Length)..]);
 
     private static string ParseSerial(ReadOnlySpan<byte> identifier)
     {

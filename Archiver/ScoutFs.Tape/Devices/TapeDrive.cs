@@ -176,11 +176,17 @@ public sealed class TapeDrive(IScsiDevice device, TimeProvider time)
             _channel.Require(response);
     }
 
-    /// <summary>Loads the cartridge that is in the drive, and rewinds it.</summary>
-    public async Task LoadAsync()
+    /// <summary>Loads the cartridge that is in the drive, and rewinds it. False if there is none.</summary>
+    public async Task<bool> TryLoadAsync()
     {
         _channel.HasChanged = true;
-        _channel.Require(await RepeatAsync(() => _channel.SendAsync("LOAD", [0x1b, 0, 0, 0, 1, 0], LoadTimeout)));
+        var response = await RepeatAsync(() => _channel.SendAsync("LOAD", [0x1b, 0, 0, 0, 1, 0], LoadTimeout));
+
+        // An empty drive of mhvtl reports a corrupt format.
+        if (response is { IsEmpty: true } or { Key: SenseKey.NotReady, Code: 0x3100 })
+            return false;
+        _channel.Require(response);
+        return true;
     }
 
     /// <summary>Unlocks, rewinds and ejects the cartridge, if there is one.</summary>
@@ -247,7 +253,7 @@ public sealed class TapeDrive(IScsiDevice device, TimeProvider time)
         var response = await _channel.SendAsync("READ", Motion(0x08, 0, block.Length), TransferTimeout, dataIn: block);
 
         // A tape that was never written has no end-of-data mark. Anywhere else, a missing mark is damage.
-        if (response.IsEndOfData || (isAtStart && response is { Key: SenseKey.BlankCheck, Code: 0x1403 }))
+        if (response.IsEndOfData || (isAtStart && response is { Key: SenseKey.BlankCheck, Code: 0x1401 or 0x1403 }))
             return ReadOutcome.EndOfData;
         if (response.IsFileMark)
             return ReadOutcome.FileMark;

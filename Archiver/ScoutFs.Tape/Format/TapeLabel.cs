@@ -1,4 +1,5 @@
 using System.Linq;
+using System.Text.Json.Serialization;
 
 namespace ScoutFs.Tape.Format;
 
@@ -10,6 +11,13 @@ namespace ScoutFs.Tape.Format;
 /// <param name="Sequence">Orders the labels and bundles of a store.</param>
 public sealed record TapeLabel(string Store, string StoreName, string Barcode, string Id, long Sequence)
 {
+    /// <summary>The store ID in the label of a drive test. Such a cartridge has no data, and counts as blank.</summary>
+    public const string TestStore = "test";
+
+    /// <summary>A drive test has written it.</summary>
+    [JsonIgnore]
+    public bool IsOfTest => Store == TestStore;
+
     /// <summary>Whether a text is a valid barcode or ID.</summary>
     public static bool IsName(string text) =>
         text.Length is > 0 and <= 32 && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_');

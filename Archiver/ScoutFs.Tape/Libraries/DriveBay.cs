@@ -15,17 +15,33 @@ internal sealed class DriveBay(string name, LibraryAccess access) : IDisposable
 {
     private static readonly TimeSpan AvoidedFor = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan AlertLifetime = TimeSpan.FromHours(1);
+    private static readonly TimeSpan LoadTimeout = TimeSpan.FromMinutes(1);
 
     private IScsiDevice? _device;
     private TapeDrive? _drive;
     private long _alertedAt;
     private bool _isExclusive;
+    private bool _mayBeReserved;
+    private DateTimeOffset _failedAt;
+    private TapeException? _lastFailure;
 
     /// <summary>Its name in the configuration.</summary>
     public string Name => name;
 
     /// <summary>Its serial number; empty if that is unknown.</summary>
-    public string Serial { get; private set; } = "";
+    public string Serial { get; set; } = "";
+
+    /// <summary>What all hosts know about it.</summary>
+    public DriveHealth Health { get; set; } = DriveHealth.New(name);
+
+    /// <summary>This host has failed to open it.</summary>
+    public bool IsUnreachable { get; private set; }
+
+    /// <summary>Another host offers to write with it.</summary>
+    public bool IsOffered { get; set; }
+
+    /// <summary>Only other hosts can use it.</summary>
+    public bool IsRemote => IsUnreachable && IsOffered;
 
     /// <summary>The barcode of its cartridge, if that is known.</summary>
     public string? Barcode { get; set; }
@@ -36,7 +52,7 @@ internal sealed class DriveBay(string name, LibraryAccess access) : IDisposable
     /// <summary>What it is being used for; null: it is free.</summary>
     public string? Activity { get; set; }
 
-    /// <summary>Why its last use has failed; null: it has not.</summary>
+    /// <summary>Why its last use on this host has failed; null: it has not.</summary>
     public string? Fault { get; private set; }
 
     /// <summary>Why it is left to another user; null: it is not.</summary>
@@ -48,13 +64,6 @@ internal sealed class DriveBay(string name, LibraryAccess access) : IDisposable
     /// <summary>This process has the drive.</summary>
     public bool IsClaimed => _drive is not null;
 
-    /// <summary>When it, or a cartridge in it, last failed; null: not recently.</summary>
-    public long? FailedAt
-    {
-        get => field is { } at && access.Time.GetElapsedTime(at) < AvoidedFor ? at : null;
-        private set;
-    }
-
     /// <summary>It has asked for cleaning.</summary>
     public bool NeedsCleaning { get; set; }
 
@@ -62,11 +71,48 @@ internal sealed class DriveBay(string name, LibraryAccess access) : IDisposable
     /// </summary>
     public IReadOnlyList<string> Alerts { get; set; } = [];
 
+    /// <summary>The time of the failure for which work avoids it; null if there is none. Thread-safe.</summary>
+    /// <param name="mayLend">Another host can do the work.</param>
+    public DateTimeOffset? FindTrouble(bool mayLend)
+    {
+        var (now, health) = (access.Time.GetUtcNow(), Health);
+        return IsRemote && !mayLend ? DateTimeOffset.MaxValue
+            : health.IsAvoided(now) ? health.FailedAt
+            : Fault is not null && !IsRemote && (now - _failedAt).Duration() < AvoidedFor ? _failedAt
+            : null;
+    }
+
+    /// <summary>Notes a failure that singles the drive out. Thread-safe.</summary>
+    public void NoteFailure(string fault)
+    {
+        Health = Health.WithFailure(fault, access.Time.GetUtcNow());
+        access.Warn(Health.FindProblem() ?? fault);
+    }
+
+    /// <summary>Forgets its failures.</summary>
+    public void Enable() => (Health, Fault, Conflict) =
+        (DriveHealth.New(name) with { MountSeconds = Health.MountSeconds }, null, null);
+
     /// <summary>Opens the device, unless it is open.</summary>
     public async Task OpenAsync()
     {
-        if (_device is null)
-            (_device, Serial) = await access.OpenAsync(name, isChanger: false);
+        try
+        {
+            if (_device is null)
+                (_device, Serial) = await access.OpenAsync(name, isChanger: false);
+            IsUnreachable = false;
+        }
+        catch (TapeException exception) when (exception.Fault != TapeFault.Device)
+        {
+            IsUnreachable = false;
+            throw;
+        }
+        catch (TapeException exception) when (exception.Fault == TapeFault.Device)
+        {
+            // The drive may well work for the hosts that are cabled to it.
+            IsUnreachable = true;
+            throw new TapeException(exception.Fault, exception.Message, exception) { IsOfPath = true };
+        }
     }
 
     /// <summary>Opens and protects the drive, unless this process has it.</summary>
@@ -81,7 +127,7 @@ internal sealed class DriveBay(string name, LibraryAccess access) : IDisposable
         var drive = new TapeDrive(_device, access.Time);
         await ProtectAsync(drive, isForced);
         if (Conflict is not null)
-            (Fault, FailedAt, Conflict) = (null, null, null);
+            (Fault, Conflict) = (null, null);
         return _drive = drive;
     }
 
@@ -119,10 +165,54 @@ internal sealed class DriveBay(string name, LibraryAccess access) : IDisposable
         return Tape = known;
     }
 
+    /// <summary>Identifies the cartridge, and locks it in.</summary>
+    public async Task<MountedTape> BeginUseAsync(string barcode, CancellationToken cancellationToken)
+    {
+        var tape = await MountAsync(cancellationToken)
+            ?? throw new TapeException(TapeFault.NoMedium, $"The drive {name} is empty. Insert {barcode}.");
+        await (await ClaimAsync()).LockAsync(true);
+        return tape;
+    }
+
+    /// <summary>Waits until the drive has loaded a cartridge that the robot has brought.</summary>
+    /// <param name="isConfirmed">It is known to be the drive that the robot has served.</param>
+    /// <param name="end">Cancels the call.</param>
+    /// <returns>False if it seems to be another drive.</returns>
+    public async Task<bool> AwaitLoadAsync(bool isConfirmed, CancellationToken end)
+    {
+        var drive = await ClaimAsync();
+        bool wasLoaded = false;
+        for (long start = access.Time.GetTimestamp(); await drive.WaitReadyAsync(end) == DriveState.Empty;)
+        {
+            bool isLate = access.Time.GetElapsedTime(start) > LoadTimeout;
+            if (wasLoaded || (isLate && isConfirmed))
+            {
+                throw new TapeException(
+                    TapeFault.Medium,
+                    $"The drive {name} does not load {Barcode}. If that is a cleaning cartridge, give it a barcode "
+                    + "that begins with CLN. Otherwise check the cartridge and the drive.");
+            }
+
+            if (isLate)
+                return false;
+            await Task.Delay(TimeSpan.FromSeconds(1), access.Time, end);
+            wasLoaded = await drive.TryLoadAsync();
+        }
+
+        Tape = null;
+        return true;
+    }
+
     /// <summary>Ejects the cartridge.</summary>
     public async Task UnloadAsync()
     {
         Tape = null;
+        if (IsRemote)
+        {
+            await access.EjectElsewhere(name);
+            return;
+        }
+
         var drive = await ClaimAsync();
 
         // After a power cycle, another program may have reserved the drive for its own cartridge.
@@ -148,36 +238,56 @@ internal sealed class DriveBay(string name, LibraryAccess access) : IDisposable
     }
 
     /// <summary>Runs commands, and returns their failure. Nothing is assumed about the drive after one.</summary>
-    public async Task<TapeException?> TryAsync(Func<Task> work)
+    /// <param name="work">The commands.</param>
+    /// <param name="isLent">Another host sends them.</param>
+    public async Task<TapeException?> TryAsync(Func<Task> work, bool isLent = false)
     {
         try
         {
             await work();
             return null;
         }
+        catch (TapeException exception) when (exception == _lastFailure)
+        {
+            return exception;
+        }
         catch (TapeException exception)
         {
             Tape = null;
-            if (exception.Fault is not (TapeFault.Refused or TapeFault.Reset or TapeFault.Overflow))
-                FailedAt = access.Time.GetTimestamp();
+            if (exception is { Fault: TapeFault.Device, IsOfPath: false } && !Health.IsAvoided(access.Time.GetUtcNow()))
+                NoteFailure(exception.Message);
             if (exception.Fault is TapeFault.Device or TapeFault.Reserved)
             {
-                Fault = exception.Message;
+                if (!isLent || exception.Fault == TapeFault.Reserved)
+                    (Fault, _failedAt) = (exception.Message, access.Time.GetUtcNow());
                 Conflict = exception.Fault == TapeFault.Reserved ? Fault : null;
                 Dispose();
             }
 
-            return exception;
+            return _lastFailure = exception;
         }
     }
 
-    /// <summary>Gives up the lock on the cartridge, and the reservation.</summary>
-    public Task ReleaseAsync() => _drive is not { } drive ? Task.CompletedTask : TryAsync(async () =>
+    /// <summary>Gives up the lock on the cartridge and the reservation, even after a failure, and closes the device.
+    /// </summary>
+    public async Task ReleaseAsync()
     {
-        // Another host removes the lock of a killed mover only by preempting this host's reservation.
-        await drive.LockAsync(false).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await drive.ReleaseAsync(access.ReservationKey.Value);
-    });
+        if (_mayBeReserved && Conflict is null)
+        {
+            _ = await TryAsync(async () =>
+            {
+                await OpenAsync();
+                var drive = _drive ?? new TapeDrive(_device!, access.Time);
+
+                // Another host removes the lock of a killed mover only by preempting this host's reservation.
+                await drive.LockAsync(false).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await drive.ReleaseAsync(access.ReservationKey.Value);
+            });
+        }
+
+        (_mayBeReserved, Tape) = (false, null);
+        Dispose();
+    }
 
     /// <inheritdoc/>
     public void Dispose()
@@ -190,9 +300,10 @@ internal sealed class DriveBay(string name, LibraryAccess access) : IDisposable
     private async Task ProtectAsync(TapeDrive drive, bool isForced)
     {
         List<string> missing = [];
-        string? rival = access.FindUnfencedHost();
+        string? rival = access.FindUnfencedHost(name);
         if (!await drive.ReserveAsync(access.ReservationKey, isForced))
             missing.Add("persistent reservations");
+        _mayBeReserved = true;
         if (missing is [] || rival is null)
         {
             if (!_isExclusive)

@@ -17,17 +17,24 @@ public sealed record LibraryAccess(
     /// <summary>The administrator manages encryption keys in the drives, so they are not removed.</summary>
     public bool KeepsDriveKeys { get; init; }
 
-    /// <summary>Names the host of an earlier mover that may still send a command; null if there is none.</summary>
-    public required Func<string?> FindUnfencedHost { get; init; }
+    /// <summary>Names the host of an earlier user of a drive that may still send a command; null if there is none.
+    /// </summary>
+    public required Func<string, string?> FindUnfencedHost { get; init; }
+
+    /// <summary>Has another host eject the cartridge of a drive that this one does not reach.</summary>
+    public Func<string, Task> EjectElsewhere { get; init; } = _ => Task.CompletedTask;
+
+    /// <summary>Records the commands on request.</summary>
+    public CommandTrace Trace { get; } = new(Time);
 
     /// <summary>Opens a device, which needs no lease yet, and returns its serial number too.</summary>
     internal async Task<(IScsiDevice Device, string Serial)> OpenAsync(string name, bool isChanger)
     {
         var (device, identity) = await DeviceFinder.OpenAsync(Bus, name, isChanger);
-        return (new LeasedDevice(device, RequireLease), identity.Serial);
+        return (new LeasedDevice(device, RequireLease, Trace), identity.Serial);
     }
 
-    private sealed class LeasedDevice(IScsiDevice inner, Action requireLease) : IScsiDevice
+    private sealed class LeasedDevice(IScsiDevice inner, Action requireLease, CommandTrace trace) : IScsiDevice
     {
         public string Name => inner.Name;
 
@@ -37,7 +44,9 @@ public sealed record LibraryAccess(
             ReadOnlyMemory<byte> cdb, ReadOnlyMemory<byte> dataOut, Memory<byte> dataIn, TimeSpan timeout)
         {
             requireLease();
-            return inner.ExecuteAsync(cdb, dataOut, dataIn, timeout);
+            return trace.IsOn
+                ? trace.ExecuteAsync(inner, cdb, dataOut, dataIn, timeout)
+                : inner.ExecuteAsync(cdb, dataOut, dataIn, timeout);
         }
 
         public Task<bool> TryExcludeOthersAsync() => inner.TryExcludeOthersAsync();

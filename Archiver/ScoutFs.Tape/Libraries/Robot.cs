@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Runtime.ExceptionServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Tape.Devices;
@@ -12,7 +13,7 @@ namespace ScoutFs.Tape.Libraries;
 /// <remarks>It reads the elements before each move, because operators and other stores move cartridges too.</remarks>
 internal sealed class Robot(IScsiDevice device, IReadOnlyList<DriveBay> bays, TimeProvider time) : IDisposable
 {
-    private static readonly TimeSpan LoadTimeout = TimeSpan.FromMinutes(1);
+    private const int MaxSlotAttempts = 3;
 
     private readonly TapeChanger _changer = new(device, time);
     private readonly SemaphoreSlim _arm = new(1);
@@ -23,6 +24,22 @@ internal sealed class Robot(IScsiDevice device, IReadOnlyList<DriveBay> bays, Ti
 
     /// <summary>The cartridges at the last reading.</summary>
     public IReadOnlyList<CartridgeLocation> Cartridges { get; private set; } = [];
+
+    /// <summary>Whether the changer names a drive by its serial number.</summary>
+    public bool Identifies(DriveBay bay) => FindElement(bay) is { } element && HasSerial(element, bay);
+
+    /// <summary>Brings a cartridge into a drive that it <see cref="Identifies"/>, and returns whether it had to be
+    /// moved. It does not wait for the drive to load it.</summary>
+    public async Task<bool> PlaceAsync(DriveBay bay, string barcode, CancellationToken end)
+    {
+        await RefreshAsync(end);
+        if (Find(barcode) == ElementOf(bay))
+            return false;
+        if (ElementOf(bay).IsFull)
+            await UnloadAsync(bay, end);
+        await InsertAsync(bay, barcode, end);
+        return true;
+    }
 
     /// <summary>Reads the elements.</summary>
     public Task RefreshAsync(CancellationToken end) => WithArmAsync(() => Task.CompletedTask, end);
@@ -37,6 +54,10 @@ internal sealed class Robot(IScsiDevice device, IReadOnlyList<DriveBay> bays, Ti
         if (isThere && await bay.MountAsync(end) is not null)
             return false;
 
+        // An ejected cartridge needs no robot, which may be the reason why it is still there.
+        if (isThere && await drive.TryLoadAsync() && await bay.MountAsync(end) is not null)
+            return false;
+
         await UnloadAsync(bay, end);
         await WithArmAsync(
             async () =>
@@ -44,7 +65,7 @@ internal sealed class Robot(IScsiDevice device, IReadOnlyList<DriveBay> bays, Ti
                 // An ejected cartridge that is still in the drive must not pass for the new one. The result of
                 // LOAD does not show one, because some drives accept that command while they are empty.
                 if (!IsConfirmed(bay))
-                    _ = await TryLoadAsync(drive);
+                    _ = await drive.TryLoadAsync();
                 if (await drive.WaitReadyAsync(end) != DriveState.Empty)
                     throw Misplaced(bay);
                 await MoveAsync(FindInSlot(barcode), ElementOf(bay), end);
@@ -62,12 +83,34 @@ internal sealed class Robot(IScsiDevice device, IReadOnlyList<DriveBay> bays, Ti
     /// <summary>Returns the cartridge of a drive to a slot. Some libraries need the drive to eject it first.</summary>
     public async Task UnloadAsync(DriveBay bay, CancellationToken end)
     {
-        await bay.UnloadAsync();
-        await WithArmAsync(
-            () => ElementOf(bay) is { IsFull: true } from
-                ? MoveAsync(from, FindFree(ElementKind.Slot, from.Source), end)
-                : Task.CompletedTask,
-            end);
+        // The robot may get the cartridge out of a drive that no longer executes commands.
+        var failure = await bay.TryAsync(bay.UnloadAsync);
+        if (failure is { Fault: TapeFault.Reserved }
+            || (failure is not null && (bay.Barcode is null || !Identifies(bay))))
+            ExceptionDispatchInfo.Throw(failure);
+        List<int> failed = [];
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                await WithArmAsync(ReturnAsync, end);
+                return;
+            }
+            catch (TapeException exception) when (exception.Fault == TapeFault.Library)
+            {
+                if (failure is not null || failed.Count < attempt || attempt == MaxSlotAttempts)
+                    ExceptionDispatchInfo.Throw(failure ?? exception);
+            }
+        }
+
+        async Task ReturnAsync()
+        {
+            if (ElementOf(bay) is not { IsFull: true } from)
+                return;
+            var slot = FindFree(ElementKind.Slot, from.Source, failed);
+            failed.Add(slot.Address);
+            await MoveAsync(from, slot, end);
+        }
     }
 
     /// <summary>Moves a cartridge from its slot into an empty drive.</summary>
@@ -111,23 +154,26 @@ internal sealed class Robot(IScsiDevice device, IReadOnlyList<DriveBay> bays, Ti
     private static bool HasSerial(ChangerElement element, DriveBay bay) =>
         bay.Serial.Length > 0 && element.Serial == bay.Serial;
 
-    private static async Task<bool> TryLoadAsync(TapeDrive drive)
+    // No failure of the changer says anything about a drive or a cartridge.
+    private static async Task OnChangerAsync(Func<Task> command)
     {
         try
         {
-            await drive.LoadAsync();
-            return true;
+            await command();
         }
-        catch (TapeException exception) when (exception.Fault == TapeFault.NoMedium)
+        catch (TapeException exception)
         {
-            return false;
+            throw new TapeException(TapeFault.Library, exception.Message, exception);
         }
     }
 
     private TapeException Misplaced(DriveBay bay) => new(
         TapeFault.Device,
         $"The drive {bay.Name} does not get the cartridges that {device.Name} loads for it. If the library reports no "
-        + "serial numbers, tape.drives must list all its drives, in the library's order.");
+        + "serial numbers, tape.drives must list all its drives, in the library's order.")
+    {
+        IsOfPath = true,
+    };
 
     private bool IsConfirmed(DriveBay bay) => HasSerial(ElementOf(bay), bay) || _confirmed.Contains(bay);
 
@@ -158,39 +204,26 @@ internal sealed class Robot(IScsiDevice device, IReadOnlyList<DriveBay> bays, Ti
     {
         { Kind: ElementKind.Slot } slot => slot,
         { Kind: ElementKind.Port } => throw Refusal($"{barcode} is in a port. Run \"scoutfs-archiver tape import\"."),
+        _ when bays.FirstOrDefault(bay => bay.Health.IsDisabled && bay.Barcode == barcode) is { } bay => throw Refusal(
+            $"{barcode} is in the disabled drive {bay.Name}. Take it out, or enable the drive."),
         var drive => throw Refusal(
             $"{barcode} is in another drive ({drive.Address}). Export it with that drive's store, and import it."),
     };
 
-    private ChangerElement FindFree(ElementKind kind, int? preferred) =>
-        _elements.Where(one => one.Kind == kind && !one.IsFull).MinBy(one => one.Address != preferred)
+    private ChangerElement FindFree(ElementKind kind, int? preferred, List<int>? failed = null) =>
+        _elements.Where(one => one.Kind == kind && !one.IsFull)
+            .MinBy(one => (failed?.Contains(one.Address), one.IsBlocked, one.Address != preferred))
         ?? throw Refusal($"{device.Name} has no free {$"{kind}".ToLowerInvariant()}. Remove a cartridge.");
 
     private async Task AwaitLoadAsync(DriveBay bay, CancellationToken end)
     {
-        var drive = await bay.ClaimAsync();
-        bool wasLoaded = false;
-        for (long start = time.GetTimestamp(); await drive.WaitReadyAsync(end) == DriveState.Empty;)
-        {
-            bool isLate = time.GetElapsedTime(start) > LoadTimeout;
-            if (wasLoaded || (isLate && IsConfirmed(bay)))
-            {
-                throw new TapeException(
-                    TapeFault.Device,
-                    $"The drive {bay.Name} does not load {bay.Barcode}. If that is a cleaning cartridge, give it a "
-                    + "barcode that begins with CLN. Otherwise check the cartridge and the drive.");
-            }
-
-            if (isLate)
-                throw Misplaced(bay);
-            await Task.Delay(TimeSpan.FromSeconds(1), time, end);
-            wasLoaded = await TryLoadAsync(drive);
-        }
+        if (!await bay.AwaitLoadAsync(IsConfirmed(bay), end))
+            throw Misplaced(bay);
     }
 
     private async Task MoveAsync(ChangerElement from, ChangerElement to, CancellationToken end)
     {
-        await _changer.MoveAsync(from.Address, to.Address, end);
+        await OnChangerAsync(() => _changer.MoveAsync(from.Address, to.Address, end));
         await ReadAsync(end);
     }
 
@@ -201,7 +234,8 @@ internal sealed class Robot(IScsiDevice device, IReadOnlyList<DriveBay> bays, Ti
         const int MaxReadings = 3;
         for (int count = 0; count < MaxReadings; count++)
         {
-            var (before, elements) = (_elements, await _changer.ReadElementsAsync(end));
+            var (before, elements) = (_elements, _elements);
+            await OnChangerAsync(async () => elements = await _changer.ReadElementsAsync(end));
             _elements = [.. elements.Select(one => one with { Barcode = one.Barcode.ToUpperInvariant() })];
             var found = new HashSet<string>();
             if (before is not [] && BarcodesOf(_elements).All(found.Add) && found.IsSupersetOf(BarcodesOf(before)))
@@ -210,7 +244,7 @@ internal sealed class Robot(IScsiDevice device, IReadOnlyList<DriveBay> bays, Ti
 
         foreach (var bay in bays)
             bay.Barcode = FindElement(bay) is { IsFull: true } element ? element.Barcode : null;
-        var own = bays.Select(FindElement).ToList();
+        var own = bays.Where(bay => !bay.Health.IsDisabled).Select(FindElement).ToList();
         Cartridges = [.. _elements.Where(one => one.IsFull).Select(one => new CartridgeLocation(
             one.Barcode,
             $"{one.Kind} {one.Address}".ToLowerInvariant(),

@@ -20,6 +20,7 @@ public sealed class TapeLibrary : IDisposable
 
     private readonly LibraryAccess _access;
     private readonly List<DriveBay> _bays;
+    private readonly FailureEvidence _evidence;
     private readonly DriveQueue _queue;
     private Robot? _robot;
     private long _identifiedAt;
@@ -28,7 +29,8 @@ public sealed class TapeLibrary : IDisposable
     public TapeLibrary(LibraryAccess access, IEnumerable<string> drives)
     {
         (_access, _bays) = (access, [.. drives.Select(name => new DriveBay(name, access))]);
-        _queue = new DriveQueue(_bays);
+        _evidence = new FailureEvidence(access.Time);
+        _queue = new DriveQueue(_bays, _evidence);
     }
 
     /// <summary>Called for each cartridge that the changer loads.</summary>
@@ -44,7 +46,27 @@ public sealed class TapeLibrary : IDisposable
     public bool HasOtherWork => _queue.HasWaiter(countsRecalls: false);
 
     /// <summary>Why no drive works; null if one does.</summary>
-    public string? Fault => _bays.TrueForAll(bay => bay.Fault is not null) ? _bays[0].Fault : null;
+    public string? Fault => Enabled.All(bay => bay.Fault is not null) ? Enabled.FirstOrDefault()?.Fault : null;
+
+    /// <summary>The health of the drives, which the caller keeps between processes. Set it before opening.</summary>
+    public IReadOnlyList<DriveHealth> Health
+    {
+        get => _bays.ConvertAll(bay => bay.Health);
+        set => _bays.ForEach(bay => bay.Health = value.FirstOrDefault(one => one.Name == bay.Name) ?? bay.Health);
+    }
+
+    /// <summary>The drives now.</summary>
+    public IReadOnlyList<DriveStatus> Drives => _bays.ConvertAll(
+        bay => new DriveStatus(bay.Name, bay.Serial, bay.Barcode, bay.Activity, bay.IsRemote ? null : bay.Fault));
+
+    /// <summary>The number of drives that can write now, on any host.</summary>
+    public int WorkingCount => Enabled.Count(bay => bay.FindTrouble(mayLend: true) is null);
+
+    /// <summary>The number of those that this host reaches.</summary>
+    public int LocalCount => Enabled.Count(bay => bay.FindTrouble(mayLend: false) is null);
+
+    /// <inheritdoc cref="LibraryAccess.Trace"/>
+    public CommandTrace Trace => _access.Trace;
 
     /// <summary>The cartridges at the last <see cref="RefreshAsync"/> or move.</summary>
     public IReadOnlyList<CartridgeLocation> Cartridges => _robot is not null ? _robot.Cartridges
@@ -55,24 +77,27 @@ public sealed class TapeLibrary : IDisposable
     public IEnumerable<string> Activities => _bays.Select(bay => bay.Activity).OfType<string>();
 
     /// <summary>The drives that have asked for cleaning.</summary>
-    public IEnumerable<string> DirtyDrives => _bays.Where(bay => bay.NeedsCleaning).Select(bay => bay.Name);
+    public IEnumerable<string> DirtyDrives => Enabled.Where(bay => bay.NeedsCleaning).Select(bay => bay.Name);
 
-    /// <summary>The faults and alerts of the drives.</summary>
-    public IEnumerable<string> Problems => _bays.SelectMany(bay => bay.Alerts.Append(bay.Fault)).OfType<string>();
+    /// <summary>The alerts of the drives, and those of their faults that <see cref="Health"/> lacks.</summary>
+    public IEnumerable<string> Problems => Enabled.SelectMany(
+        bay => bay.Alerts.Append(bay.IsRemote || bay.Health.Fault is not null ? null : bay.Fault)).OfType<string>();
 
     /// <summary>For each drive that is left to another user, the reason.</summary>
-    public IEnumerable<string> Conflicts => _bays.Select(bay => bay.Conflict).OfType<string>();
+    public IEnumerable<string> Conflicts => Enabled.Select(bay => bay.Conflict).OfType<string>();
 
     /// <summary>For each drive that lacks a protection against overwriting, a message.</summary>
-    public IEnumerable<string> Weaknesses => _bays.Select(bay => bay.Weakness).OfType<string>();
+    public IEnumerable<string> Weaknesses => Enabled.Select(bay => bay.Weakness).OfType<string>();
 
     /// <summary>This process has all drives, so no earlier mover can use one.</summary>
     public bool HasAllDrives => _bays.TrueForAll(bay => bay.IsClaimed);
 
+    private IEnumerable<DriveBay> Enabled => _bays.Where(bay => !bay.Health.IsDisabled);
+
     /// <summary>Opens the changer, if there is one, and at least one drive. It changes nothing.</summary>
     public async Task OpenAsync(string? changer)
     {
-        foreach (var bay in _bays)
+        foreach (var bay in Enabled)
         {
             if (await bay.TryAsync(bay.OpenAsync) is { Fault: TapeFault.Refused } refusal)
                 throw refusal;
@@ -92,14 +117,86 @@ public sealed class TapeLibrary : IDisposable
     /// </summary>
     public async Task ClaimDrivesAsync(CancellationToken end)
     {
-        foreach (var bay in _bays.Where(
+        foreach (var bay in Enabled.Where(
             bay => bay is { IsClaimed: false, Activity: null } and ({ Fault: null } or { Conflict: not null })))
             await WithDriveAsync("", bay, Reserving, _ => bay.TryAsync(() => bay.ClaimAsync()), end);
     }
 
     /// <summary>Claims one drive. If that is forced, it preempts a reservation that does not name the store.</summary>
-    public Task TakeOverAsync(string drive, bool isForced, CancellationToken end) =>
-        WithDriveAsync("", FindBay(drive), Reserving, bay => bay.ClaimAsync(isForced), end);
+    public Task TakeOverAsync(string drive, bool isForced, CancellationToken end) => FindBay(drive).IsRemote
+        ? Task.CompletedTask
+        : WithDriveAsync("", FindEnabled(drive), Reserving, bay => bay.ClaimAsync(isForced), end);
+
+    /// <summary>Says with which drives other hosts offer to write. An offer counts only for the same serial number.
+    /// </summary>
+    /// <returns>The offers that count.</returns>
+    public List<(string Drive, string Serial)> AcceptOffers(IReadOnlyList<(string Drive, string Serial)> offers)
+    {
+        foreach (var bay in _bays)
+        {
+            var serials = offers.Where(one => one.Drive == bay.Name).Select(one => one.Serial).ToList();
+            if (bay is { IsUnreachable: true, Serial: "" })
+                bay.Serial = serials.Find(serial => _bays.TrueForAll(other => other.Serial != serial)) ?? "";
+            bay.IsOffered = serials.Contains(bay.Serial) && _robot?.Identifies(bay) == true;
+        }
+
+        return [.. _bays.Where(bay => bay.IsOffered).Select(bay => (bay.Name, bay.Serial))];
+    }
+
+    /// <summary>Takes over what a drive has reported to another host.</summary>
+    public void NoteAlerts(string drive, bool needsCleaning, IReadOnlyList<string> alerts)
+    {
+        var bay = FindBay(drive);
+        (bay.NeedsCleaning, bay.Alerts) = (bay.NeedsCleaning || needsCleaning, alerts);
+    }
+
+    /// <summary>Stops the use of a drive when its turn has ended, and empties it if that is possible.</summary>
+    /// <returns>Why it could not be emptied; null if it was.</returns>
+    public async Task<string?> DisableAsync(string drive, CancellationToken end)
+    {
+        TapeException? failure = null;
+        await WithDriveAsync(
+            "",
+            FindBay(drive),
+            $"disabling {drive}",
+            async bay =>
+            {
+                if (_robot is not null && bay is { Barcode: not null, Health.IsDisabled: false })
+                    failure = await bay.TryAsync(() => _robot.UnloadAsync(bay, end));
+                await bay.ReleaseAsync();
+                bay.Health = bay.Health with { IsDisabled = true };
+            },
+            end);
+        return failure?.Message;
+    }
+
+    /// <summary>Returns a drive to use, and forgets its failures and media types.</summary>
+    public Task EnableAsync(string drive, CancellationToken end) => WithDriveAsync(
+        "",
+        FindBay(drive),
+        Reserving,
+        bay =>
+        {
+            bay.Enable();
+            return bay.IsRemote ? Task.CompletedTask : bay.ClaimAsync();
+        },
+        end);
+
+    /// <summary>The timestamp of a cartridge's last failure; null if it has had none lately.</summary>
+    public long? FindFailure(string barcode) => _evidence.FindFailure(barcode);
+
+    /// <inheritdoc cref="FailureEvidence.TakeUnwritable"/>
+    public IReadOnlyList<(string Barcode, string Reason)> TakeUnwritable() => _evidence.TakeUnwritable();
+
+    /// <summary>Whether this host can open a drive, as far as is known.</summary>
+    public bool Reaches(string drive) => !FindBay(drive).IsUnreachable;
+
+    /// <summary>Names the protections that a drive lacks; null: none.</summary>
+    public string? FindWeakness(string drive) => FindBay(drive).Weakness;
+
+    /// <summary>Whether a cartridge is in a drive that works.</summary>
+    public bool IsLoaded(string barcode) =>
+        Enabled.Any(bay => bay.Barcode == barcode && bay.FindTrouble(mayLend: true) is null);
 
     /// <summary>Whether a cartridge can be mounted without an operator.</summary>
     public bool Has(string barcode) => Cartridges.Any(one => one.Barcode == barcode && one.IsReachable);
@@ -108,7 +205,9 @@ public sealed class TapeLibrary : IDisposable
     /// <param name="expectsChange">An operator was asked for one. Some virtual drives do not signal a change.</param>
     /// <param name="end">Cancels the call.</param>
     public Task RefreshAsync(bool expectsChange, CancellationToken end) => _robot?.RefreshAsync(end)
-        ?? (_bays[0].Activity is not (null or Identifying or Reserving) ? Task.CompletedTask : WithDriveAsync(
+        ?? (_bays[0] is { Health.IsDisabled: true } or { Activity: not (null or Identifying or Reserving) }
+        ? Task.CompletedTask
+        : WithDriveAsync(
             "",
             null,
             Identifying,
@@ -122,40 +221,23 @@ public sealed class TapeLibrary : IDisposable
             },
             end));
 
-    /// <summary>Mounts a cartridge for one turn. Without a changer, the work gets whatever is in the drive.</summary>
-    public Task UseAsync(
-        string barcode, string activity, Func<MountedTape, Task> work, CancellationToken end, bool isRecall = false) =>
-        WithDriveAsync(
-            barcode,
-            null,
-            $"loading {barcode}",
-            async bay =>
-            {
-                if (CartridgeLocation.IsCleaning(barcode))
-                    throw new TapeException(
-                        TapeFault.Refused, $"{barcode} is a cleaning cartridge, and holds no data.");
-                TapeException? failure;
-                try
-                {
-                    failure = await bay.TryAsync(() => TakeTurnAsync(bay, barcode, activity, work, end));
-                }
-                finally
-                {
-                    _ = await bay.TryAsync(bay.EndUseAsync);
-                }
+    /// <summary>Mounts a cartridge for one turn.</summary>
+    public Task UseAsync(Turn turn, CancellationToken end) => CartridgeLocation.IsCleaning(turn.Barcode)
+        ? throw new TapeException(TapeFault.Refused, $"{turn.Barcode} is a cleaning cartridge, and holds no data.")
+        : new TurnRunner(turn, _queue, _evidence, _robot, _access) { Mounted = Mounted }
+            .RunAsync(turn.Drive is null ? null : FindEnabled(turn.Drive), end);
 
-                if (failure is null)
-                    return;
+    /// <summary>Does so for the work of a command.</summary>
+    public Task UseAsync(string barcode, string activity, Func<MountedTape, Task> work, CancellationToken end) =>
+        UseAsync(new Turn(barcode, activity, work), end);
 
-                // The next attempt can then use another drive. A cartridge that the work refuses may be that of another
-                // store, which cannot take it out of this drive.
-                bool isOtherLoaded = failure.Fault == TapeFault.Refused && bay.Barcode != barcode;
-                if (_robot is not null && failure.Fault != TapeFault.Reset && !isOtherLoaded)
-                    _ = await bay.TryAsync(() => _robot.UnloadAsync(bay, end));
-                ExceptionDispatchInfo.Throw(failure);
-            },
-            end,
-            isRecall);
+    /// <summary>Returns a cartridge to a slot, if it is in a drive and there is a changer.</summary>
+    public Task UnloadAsync(string barcode, CancellationToken end) => WithDriveAsync(
+        barcode,
+        null,
+        $"unloading {barcode}",
+        bay => bay.Barcode == barcode && _robot is not null ? _robot.UnloadAsync(bay, end) : Task.CompletedTask,
+        end);
 
     /// <summary>Moves a cartridge to a port, or ejects it.</summary>
     public Task ExportAsync(string barcode, CancellationToken end) => WithDriveAsync(
@@ -184,7 +266,7 @@ public sealed class TapeLibrary : IDisposable
     /// so.</summary>
     public async Task CleanAsync(string drive, CancellationToken end)
     {
-        var bay = FindBay(drive);
+        var bay = FindEnabled(drive);
         foreach (var (barcode, _, _) in Cartridges.Where(
             one => one.IsReachable && CartridgeLocation.IsCleaning(one.Barcode)))
         {
@@ -224,37 +306,18 @@ public sealed class TapeLibrary : IDisposable
     private DriveBay FindBay(string drive) => _bays.Find(one => one.Name == drive)
         ?? throw new TapeException(TapeFault.Refused, $"tape.drives does not list {drive}.");
 
-    private async Task TakeTurnAsync(
-        DriveBay bay, string barcode, string activity, Func<MountedTape, Task> work, CancellationToken end)
-    {
-        if (_robot is not null && await _robot.LoadAsync(bay, barcode, end))
-            Mounted?.Invoke();
-        try
-        {
-            var tape = await bay.MountAsync(end)
-                ?? throw new TapeException(TapeFault.NoMedium, $"The drive {bay.Name} is empty. Insert {barcode}.");
-            await (await bay.ClaimAsync()).LockAsync(true);
-            bay.Activity = $"{activity} {barcode}";
-            await work(tape);
-        }
-        finally
-        {
-            if (_robot is null)
-                bay.Barcode = bay.Tape?.Label?.Barcode;
-        }
-    }
+    private DriveBay FindEnabled(string drive) => FindBay(drive) is { Health.IsDisabled: false } bay
+        ? bay
+        : throw new TapeException(TapeFault.Refused, $"{drive} is disabled. Run \"scoutfs-archiver tape enable\".");
 
     private async Task WithDriveAsync(
-        string barcode,
-        DriveBay? only,
-        string activity,
-        Func<DriveBay, Task> work,
-        CancellationToken end,
-        bool isRecall = false)
+        string barcode, DriveBay? only, string activity, Func<DriveBay, Task> work, CancellationToken end)
     {
-        var bay = await _queue.TakeAsync(barcode, only, activity, isRecall, end);
+        var bay = await _queue.TakeAsync(new DriveRequest(barcode, activity) { Only = only }, end);
         try
         {
+            if (bay != (only ?? bay))
+                throw new TapeException(TapeFault.Refused, $"{barcode} is in the drive {bay.Name}.");
             if (await bay.TryAsync(() => work(bay)) is { } failure)
                 ExceptionDispatchInfo.Throw(failure);
         }

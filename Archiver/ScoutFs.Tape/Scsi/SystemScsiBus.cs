@@ -26,7 +26,7 @@ public sealed class SystemScsiBus : IScsiBus
     });
 
     internal static TapeException CannotOpen(string path, string reason) =>
-        new(TapeFault.Device, $"Cannot open {path}: {reason}");
+        new(TapeFault.Device, $"Cannot open {path}: {reason}") { IsOfPath = true };
 
     internal static TapeException InUse(string path) =>
         new(TapeFault.Reserved, $"Cannot open {path}: another process uses it, such as an archiver or a backup.");

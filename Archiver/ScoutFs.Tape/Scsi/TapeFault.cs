@@ -15,7 +15,7 @@ public enum TapeFault
     /// <summary>The drive has no cartridge.</summary>
     NoMedium,
 
-    /// <summary>The tape cannot be read or written at this position.</summary>
+    /// <summary>The tape cannot be loaded, read or written. The drive or the cartridge may be the cause.</summary>
     Medium,
 
     /// <summary>The drive cannot use this type of cartridge.</summary>
@@ -35,6 +35,9 @@ public enum TapeFault
 
     /// <summary>The cartridge has files that no record accounts for.</summary>
     Unrecorded,
+
+    /// <summary>The changer has failed, or cannot reach a slot or drive.</summary>
+    Library,
 
     /// <summary>The request is not possible or not safe. Nothing was changed.</summary>
     Refused,

@@ -10,22 +10,27 @@ using ScoutFs.Platform.Windows;
 
 namespace ScoutFs.Tape.Scsi;
 
-/// <summary>A device of the tape or changer class driver, used through IOCTL_SCSI_PASS_THROUGH_DIRECT.</summary>
+/// <summary>A device of the tape or changer class driver, or a changer without a driver, used through
+/// IOCTL_SCSI_PASS_THROUGH_DIRECT.</summary>
 [SupportedOSPlatform("windows")]
 internal sealed unsafe partial class WindowsTransport : IScsiTransport
 {
     private const int PageBytes = 4096;
     private const int BufferBytes = 256 << 10;
     private const byte MaxSenseBytes = 252;
+    private const uint ReadWrite = 0xc0000000, ShareReadWrite = 3, OpenExisting = 3;
 
     private readonly SafeFileHandle _handle;
+
+    // A class driver fills in the address of its device.
+    private readonly PortAddress? _address;
 
     // Adapters require aligned data, and some accept no more pages than an aligned block has.
     private readonly byte[] _buffer = GC.AllocateArray<byte>(BufferBytes + PageBytes, pinned: true);
 
-    private WindowsTransport(SafeFileHandle handle)
+    private WindowsTransport(SafeFileHandle handle, PortAddress? address)
     {
-        _handle = handle;
+        (_handle, _address) = (handle, address);
         MaxTransferBytes = ReadTransferLimit(handle);
     }
 
@@ -34,6 +39,9 @@ internal sealed unsafe partial class WindowsTransport : IScsiTransport
 
     [GeneratedRegex(@"^\\\\[.?]\\(Tape|Changer)[0-9]+\z", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex DevicePath { get; }
+
+    [GeneratedRegex(@"^\\\\\.\\Scsi[0-9]+:\z", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex PortPath { get; }
 
     /// <summary>All drives and changers. Their numbers need not be small or consecutive.</summary>
     public static IEnumerable<string> List()
@@ -45,8 +53,9 @@ internal sealed unsafe partial class WindowsTransport : IScsiTransport
             {
                 if (QueryDosDevice(null, names, capacity) is > 0 and int length)
                 {
-                    return new string(names, 0, length).Split('\0')
-                        .Select(static name => @"\\.\" + name).Where(static path => DevicePath.IsMatch(path));
+                    var paths = new string(names, 0, length).Split('\0').Select(static name => @"\\.\" + name).ToList();
+                    return paths.FindAll(DevicePath.IsMatch)
+                        .Concat(paths.FindAll(PortPath.IsMatch).SelectMany(ListUnclaimedChangers));
                 }
             }
 
@@ -55,17 +64,20 @@ internal sealed unsafe partial class WindowsTransport : IScsiTransport
         }
     }
 
-    /// <summary>Opens <c>\\.\TapeN</c> or <c>\\.\ChangerN</c>.</summary>
+    /// <summary>Opens <c>\\.\TapeN</c>, <c>\\.\ChangerN</c> or a <see cref="PortAddress"/>.</summary>
     public static WindowsTransport Open(string path, bool isExclusive)
     {
-        const uint ReadWrite = 0xc0000000, ShareReadWrite = 3, OpenExisting = 3;
         const int AccessDenied = 5, SharingViolation = 32;
         const string Advice = "Install its driver, and list the devices with \"scoutfs-archiver tape discover\".";
-        if (!DevicePath.IsMatch(path))
+        var address = PortAddress.TryParse(path);
+        if (address is not null && isExclusive)
+            throw SystemScsiBus.CannotOpen(path, $"only a changer can be used without a driver. {Advice}");
+        if (address is null && !DevicePath.IsMatch(path))
             throw SystemScsiBus.CannotOpen(path, @"it is not a tape drive or changer, such as \\.\Tape0.");
-        var handle = Kernel32.CreateFile(path, ReadWrite, isExclusive ? 0 : ShareReadWrite, 0, OpenExisting, 0, 0);
+        var handle = Kernel32.CreateFile(
+            address?.Port ?? path, ReadWrite, isExclusive ? 0 : ShareReadWrite, 0, OpenExisting, 0, 0);
         if (!handle.IsInvalid)
-            return new WindowsTransport(handle);
+            return new WindowsTransport(handle, address);
         using (handle)
         {
             throw Marshal.GetLastPInvokeError() switch
@@ -98,6 +110,8 @@ internal sealed unsafe partial class WindowsTransport : IScsiTransport
             dataOut.CopyTo(data);
             var request = (PassThrough*)packetAt;
             request->Length = (ushort)sizeof(PassThrough);
+            if (_address is not null)
+                (_, request->PathId, request->TargetId, request->Lun) = _address;
             request->CdbBytes = (byte)cdb.Length;
             request->SenseBytes = MaxSenseBytes;
             request->Direction = dataBytes == 0 ? NoData : dataIn.IsEmpty ? ToDevice : FromDevice;
@@ -121,6 +135,17 @@ internal sealed unsafe partial class WindowsTransport : IScsiTransport
 
     /// <inheritdoc/>
     public void Dispose() => _handle.Dispose();
+
+    // An adapter that cannot be opened or asked has none.
+    private static IEnumerable<string> ListUnclaimedChangers(string port)
+    {
+        const uint GetInquiryData = 0x4100c;
+        byte[] buses = new byte[64 << 10];
+        using var handle = Kernel32.CreateFile(port, ReadWrite, ShareReadWrite, 0, OpenExisting, 0, 0);
+        return !handle.IsInvalid && Kernel32.DeviceIoControl(handle, GetInquiryData, [], buses, out _)
+            ? PortAddress.ListChangers(port, buses).Select(address => address.ToString())
+            : [];
+    }
 
     // If the adapter states no limit, a transfer that is too long fails by itself.
     private static int ReadTransferLimit(SafeFileHandle handle)

@@ -54,7 +54,7 @@ public static class ArchiverRules
         ["DiskOwnership"] = ["Ownership/"],
         ["VolumeClaims.RevokeAsync"] = ["Ownership/Retirement.cs"],
         ["StoreKeys.Retention"] = ["Retention/ArchiveRetention.cs"],
-        ["ArchiverHost.OpenTapeCache"] = ["Commands/TapeListCommands.cs"],
+        ["ArchiverHost.OpenTapeCache"] = ["Commands/TapeListCommands.cs", "Commands/TapeStateCommands.cs"],
         ["TapeCache.WritePlaceAsync"] = ["TapeMoving/"],
         ["MountedTape.RelabelAsync"] = ["TapeMoving/CartridgeLabeling.cs"],
         ["TapeLibrary.TakeOverAsync"] = ["TapeMoving/JobRunner.cs"],

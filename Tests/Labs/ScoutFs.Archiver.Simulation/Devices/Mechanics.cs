@@ -44,13 +44,18 @@ internal sealed record Mechanics
 
     public int BufferBlocks { get; init; } = 4;
 
+    /// <summary>Each byte stands for so many.</summary>
+    public int Scale { get; init; } = 1;
+
     public static TimeSpan TransferTime(long bytes) => TimeSpan.FromSeconds(bytes / BytesPerSecond);
+
+    public TimeSpan TimeOf(long bytes) => TransferTime(bytes * Scale);
 
     /// <summary>Over a short distance forward, the drive keeps reading.</summary>
     public TimeSpan SeekTime(int from, int to)
     {
         var winding = Backhitch + (FullSeek * Math.Abs(Along(from) - Along(to)) / WrapBlocks);
-        var reading = (TransferTime(256 << 10) + Gap) * (to - from);
+        var reading = (TimeOf(256 << 10) + Gap) * (to - from);
         return to >= from && reading < winding ? reading : winding;
     }
 

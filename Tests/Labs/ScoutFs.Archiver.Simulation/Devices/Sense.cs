@@ -42,6 +42,12 @@ internal sealed record Sense(byte Key, ushort Code)
 
     public static Sense InternalFailure { get; } = new(HardwareError, 0x4400);
 
+    public static Sense LoadFailure { get; } = new(NotReady, 0x5300);
+
+    public static Sense IncompatibleMedium { get; } = new(MediumError, 0x3000);
+
+    public static Sense PositioningError { get; } = new(HardwareError, 0x1501);
+
     public static Sense BecomingReady { get; } = new(NotReady, 0x0401);
 
     public static Sense NeedsLoad { get; } = new(NotReady, 0x0402);

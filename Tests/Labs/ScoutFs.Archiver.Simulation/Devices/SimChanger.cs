@@ -35,6 +35,9 @@ internal sealed class SimChanger : SimUnit
 
     public IReadOnlyList<Element> Elements { get; }
 
+    /// <summary>The elements at which the robot fails.</summary>
+    public HashSet<Element> Unreachable { get; } = new(ReferenceEqualityComparer.Instance);
+
     public IEnumerable<Element> OfType(ElementType type) =>
         Elements.Where(element => type == ElementType.All || element.Type == type);
 
@@ -108,6 +111,8 @@ internal sealed class SimChanger : SimUnit
             return Sense.SourceEmpty;
         if (to.Cartridge is not null)
             return Sense.DestinationFull;
+        if (Unreachable.Contains(from) || Unreachable.Contains(to))
+            return Sense.PositioningError;
         if (from.Drive is { } drive)
         {
             drive.Advance();

@@ -94,7 +94,7 @@ internal sealed partial class SimDrive
     {
         if (_buffer.Count == 0)
             _streamsUntil = BusyUntil + Mechanics.Backhitch;
-        _streamsUntil += Mechanics.TransferTime(added.Length);
+        _streamsUntil += Mechanics.TimeOf(added.Length);
         _buffer.Enqueue((added, _streamsUntil));
     }
 
@@ -113,7 +113,7 @@ internal sealed partial class SimDrive
             var (next, due) = _buffer.Dequeue();
             WaitUntil(due);
             Tape.Truncate(Position);
-            if (FailsNextWrite)
+            if (FailsNextWrite || Defect == Defect.WritesNothing)
             {
                 FailsNextWrite = _isWriting = false;
                 _buffer.Clear();
@@ -140,7 +140,8 @@ internal sealed partial class SimDrive
         if (Tape.Objects[Position].IsEncrypted && !HasKey)
             return Sense.CannotDecrypt;
         var found = Tape.Objects[Position++];
-        if (found.IsUnreadable)
+        if (found.IsUnreadable || Defect == Defect.ReadsNothing
+            || (Defect == Defect.ReadsOnlyLabels && Position > 1 && !found.IsFileMark))
         {
             _ = Alerts.Add(ReadFailureAlert);
             return Sense.ReadError with { Residue = length };
@@ -150,7 +151,7 @@ internal sealed partial class SimDrive
             return Sense.FileMark with { Residue = length };
 
         // The drive reads ahead until its buffer is full.
-        var time = Mechanics.TransferTime(found.Length);
+        var time = Mechanics.TimeOf(found.Length);
         var earliest = BusyUntil - (time * Mechanics.BufferBlocks);
         WaitUntil(_streamsUntil = (_streamsUntil > earliest ? _streamsUntil : earliest) + time);
         Spend(Mechanics.Gap);

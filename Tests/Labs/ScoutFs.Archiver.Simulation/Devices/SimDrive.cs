@@ -36,6 +36,8 @@ internal sealed partial class SimDrive : SimUnit
 
     public bool IsLocked => _preventers.Count > 0;
 
+    public Defect Defect { get; set; }
+
     public bool NeedsCleaning { get; set; }
 
     /// <summary>The TapeAlert flags that are cleared when a host reads them.</summary>
@@ -98,6 +100,7 @@ internal sealed partial class SimDrive : SimUnit
 
     protected override Sense? Dispatch(ScsiTask task) => task.Operation switch
     {
+        _ when Defect == Defect.Dead => Sense.InternalFailure,
         Operation.TestUnitReady => CheckReady(),
         Operation.ReadBlockLimits => task.Return(6, [0, .. ScsiTask.BigEndian(MaxBlockBytes, 3), 0, 1]),
         Operation.ModeSense => SenseMode(task),
@@ -125,7 +128,10 @@ internal sealed partial class SimDrive : SimUnit
         null => Sense.NoMedium,
         _ when IsEjected => Room.Has(Quirks.EjectedNeedsLoad) ? Sense.NeedsLoad : Sense.NoMedium,
         { CleaningsLeft: not null } => Sense.Cleaning,
-        _ => _loadedAt is null ? null : Sense.BecomingReady,
+        _ when _loadedAt is not null => Sense.BecomingReady,
+        _ when Defect == Defect.LoadsNothing => Sense.LoadFailure,
+        { Barcode: [.., 'L', '9'] } when Defect == Defect.TooOld => Sense.IncompatibleMedium,
+        _ => null,
     };
 
     private Sense? Prevent(ScsiTask task)

@@ -26,6 +26,9 @@ internal sealed class TapeRoom(Scheduler scheduler)
     /// <summary>The hosts that reach no device.</summary>
     public HashSet<string> Disconnected { get; } = [];
 
+    /// <summary>The devices that some hosts have no cable to.</summary>
+    public HashSet<(string Host, SimUnit Unit)> Uncabled { get; } = [];
+
     public IEnumerable<SimUnit> Units => Changer is null ? Drives : [.. Drives, Changer];
 
     public SimCartridge this[string barcode] => Cartridges.First(cartridge => cartridge.Barcode == barcode);

@@ -15,8 +15,9 @@ internal sealed class ScsiConnection(Invocation command, TapeSite site) : IScsiB
 
     private string Host => command.Node.Name;
 
-    public IReadOnlyList<string> List() =>
-        Room.Disconnected.Contains(Host) ? [] : [.. Room.Units.Select(unit => unit.Path)];
+    public IReadOnlyList<string> List() => Room.Disconnected.Contains(Host)
+        ? []
+        : [.. Room.Units.Where(unit => !Room.Uncabled.Contains((Host, unit))).Select(unit => unit.Path)];
 
     public async Task<IScsiDevice> OpenAsync(string path, bool isExclusive)
     {

@@ -48,7 +48,7 @@ internal sealed class TapeGuarantees(Site site, TapeRoom room, Guarantees archiv
 
     public void NoteCommand(SimProcess process, string[] args)
     {
-        if (args is ["tape", "label" or "reuse", ..])
+        if (args is ["tape", "label" or "reuse" or "test", ..])
             _erasers.Add((process, args));
     }
 
@@ -104,7 +104,8 @@ internal sealed class TapeGuarantees(Site site, TapeRoom room, Guarantees archiv
     // Without a changer, no barcode tells a foreign cartridge from another.
     private bool MayErase(SimCartridge cartridge) => _erasers.Exists(eraser =>
         !(eraser.Process.ExitTime < site.Scheduler.Now - JobAfterlife)
-        && (eraser.Args[1] == "reuse" || eraser.Args.Contains("--erase-store")
+        && (TapeFile.List(cartridge, site).FirstOrDefault()?.Store == "test" ? eraser.Args.Contains(cartridge.Barcode)
+            : eraser.Args[1] == "reuse" || eraser.Args.Contains("--erase-store")
             ? eraser.Args.Contains(cartridge.Barcode)
             : eraser.Args.Contains("--force") && (room.Changer is null || eraser.Args.Contains(cartridge.Barcode))
                 && TapeFile.List(cartridge, site).All(file => file.Members is [])));

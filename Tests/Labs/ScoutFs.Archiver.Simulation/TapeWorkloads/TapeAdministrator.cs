@@ -89,6 +89,8 @@ internal sealed partial class TapeAdministrator(World world)
             store.Tape = new TapeSettings(layout.HasChanger ? NameOf(Room.Changer!) : null, [.. ordered.Select(NameOf)])
             {
                 BundleBytes = layout.BundleBytes,
+                TurnBytes = layout.TurnBytes,
+                StreamBytes = layout.StreamBytes,
                 CacheBytes = layout.CacheBytes,
                 Delay = layout.Delay,
             };
@@ -206,6 +208,8 @@ internal sealed partial class TapeAdministrator(World world)
             if (await world.Scheduler.RunAsync(TimeSpan.FromSeconds(7), isDone))
                 return true;
             ResetOrphanedDrives();
+            if (HasOperator && Stores.Exists(store => store["tape/status"]?.Bytes.AsSpan().IndexOf("is stuck"u8) >= 0))
+                EmptyBrokenDrives();
             Stores.FindAll(NeedsTakeover).ForEach(store => Start("tape takeover", store));
             foreach (var store in Stores.Where(store => HasOperator && store["tape/status"] is not null))
             {
@@ -231,6 +235,8 @@ internal sealed partial class TapeAdministrator(World world)
     {
         ResetOrphanedDrives();
         string output = string.Join('\n', failed.Job.Output);
+        if (Prints(failed, "is stuck") || Prints(failed, "disabled drive"))
+            EmptyBrokenDrives();
         foreach (var store in Stores)
         {
             if (NeedsTakeover(store))
@@ -316,6 +322,17 @@ internal sealed partial class TapeAdministrator(World world)
                 continue;
             world.Scheduler.Log("the operator resets", drive.Path);
             drive.Reset(losesPower: false);
+        }
+    }
+
+    private void EmptyBrokenDrives()
+    {
+        foreach (var drive in Room.Drives.Where(drive => drive is { Defect: not Defect.None, Cartridge: not null }))
+        {
+            var cartridge = drive.Cartridge!;
+            drive.Reset(losesPower: true);
+            if (Room.TryTakeOut(cartridge))
+                Room.PutIn(cartridge);
         }
     }
 

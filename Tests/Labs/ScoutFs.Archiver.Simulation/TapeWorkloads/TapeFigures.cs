@@ -37,6 +37,8 @@ internal sealed class TapeFigures(TapeAdministrator admin, Action<string> print)
             Case("small/calls", one => one.CountCallsAsync(1000)),
             Case("full/stream-containers", one => one.StreamAsync(16 << 20, divisor: 1)),
             Case("full/stream-objects", one => one.StreamAsync(1 << 20, divisor: 1)),
+            Case("full/sustained", one => one.SustainAsync(1, 1, minShare: 0.45)),
+            Case("full/eight-drives", one => one.SustainAsync(8, 4, minShare: 7 * 0.47)),
             Case("full/recall-2TB", one => one.RecallAsync(1000, wrapCount: 32, maxShare: 0.2)),
             Case("full/recall-18TB", one => one.RecallAsync(1000, wrapCount: 280, maxShare: 0.5)),
             Case("full/calls", one => one.CountCallsAsync(30_000)),
@@ -93,6 +95,48 @@ internal sealed class TapeFigures(TapeAdministrator admin, Action<string> print)
         print($"{count} objects of {objectBytes >> 20} MiB stream {streaming / writing:0.000} of the time of writing, "
             + $"and {streaming / (Now - start):0.000} of the whole flush with positioning, read-back and records");
         Require(streaming / writing >= 0.9, "the drive does not stream");
+    }
+
+    // Each drive gets two turns of 256 GiB, in objects of 16 MiB or more. One byte stands for 1,024.
+    private async Task SustainAsync(int driveCount, int nodeCount, double minShare)
+    {
+        const int Scale = 1024;
+        await admin.InstallAsync(new()
+        {
+            DriveCount = driveCount,
+            CartridgeCount = driveCount,
+            BundleBytes = (8L << 30) / Scale,
+            TurnBytes = (256L << 30) / Scale,
+            StreamBytes = (16 << 20) / Scale,
+            Delay = TimeSpan.FromDays(1),
+        });
+        foreach (int mount in Enumerable.Range(0, nodeCount))
+            _ = World.Start(admin.Node with { Mount = mount }, ["run"]);
+        _ = await World.Scheduler.RunAsync(TimeSpan.FromSeconds(20), () => false);
+        var real = Mechanics.Realistic;
+        Room.Mechanics = real with
+        {
+            Scale = Scale,
+            WrapBlocks = real.WrapBlocks / Scale,
+            BufferBlocks = real.BufferBlocks / Scale,
+        };
+
+        // The calls of all nodes take turns in this simulator, so their number stays that of one drive.
+        int objectBytes = driveCount * (16 << 20) / Scale, count = 32 << 10;
+        Enqueue("contents", count, objectBytes);
+        var (start, hosts) = (Now, new HashSet<string>());
+        admin.Tapes.ChooseFault = call =>
+        {
+            _ = call.Task.IsWrite && hosts.Add(call.Command.Node.Name);
+            return ScsiFault.None;
+        };
+        _ = await RunAsync("tape flush");
+        long written = Room.Drives.Sum(drive => drive.WrittenBytes);
+        Require(written > (long)count * objectBytes && hosts.Count == nodeCount, "the data was not written by all");
+        double share = Room.Mechanics.TimeOf(written) / (Now - start);
+        print($"{driveCount} drives on {nodeCount} nodes write and verify at {share:0.000} times the rate of a drive, "
+            + "with mounts, records and the checkpoint");
+        Require(share >= minShare, "the drives are not kept busy");
     }
 
     // Each file is a bundle, and these are spread evenly over some wraps of 64 GB. A quarter of them is recalled.

@@ -26,6 +26,10 @@ internal sealed record TapeLayout
 
     public long BundleBytes { get; init; } = 8L << 30;
 
+    public long TurnBytes { get; init; } = 256L << 30;
+
+    public long StreamBytes { get; init; } = 16 << 20;
+
     public long CacheBytes { get; init; } = 1L << 40;
 
     public TimeSpan Delay { get; init; } = TimeSpan.FromSeconds(5);

@@ -53,6 +53,7 @@ internal sealed class TapeRun(World world)
             Room.Quirks |= Choices.Percent(quirk is Quirks.LazyBuffer or Quirks.EjectFirst ? 40 : 12) ? quirk : 0;
         Room.Mechanics = new()
         {
+            Move = TimeSpan.FromMilliseconds(Choices.Pick(0, 20)),
             Load = TimeSpan.FromMilliseconds(Choices.Pick(0, 0, 300)),
             Backhitch = TimeSpan.FromMilliseconds(Choices.Pick(0, 3, 100)),
             BufferBlocks = Choices.Pick(1, 3, 100),
@@ -65,12 +66,13 @@ internal sealed class TapeRun(World world)
         {
             Stores = Choices.Percent(65) ? "T" : Choices.Pick("DT", "TD", canShare ? "TT" : "DT"),
             HasChanger = hasChanger,
-            DriveCount = hasChanger ? Choices.Pick(1, 2) : 1,
+            DriveCount = hasChanger ? Choices.Pick(1, 2, 2, 3) : 1,
             CartridgeCount = hasChanger ? 3 : 1,
             IsEncrypted = Choices.Percent(15),
             UsesSerials = Choices.Percent(20) && !Room.Has(Quirks.NoSerials),
             Length = (Choices.Percent(50) ? 1000 : 9 + Choices.Below(20), Choices.Pick(2, 3, 10)),
             BundleBytes = Choices.Pick(10_000, 300_000, 8L << 30),
+            StreamBytes = Choices.Pick(1, 1, 16 << 20),
             CacheBytes = Choices.Pick(1L << 20, 1L << 40),
         };
         var node = _admin.Node with { KeepDays = Choices.Pick(0, 0, 1), NeedsAllCopies = Choices.Percent(70) };
@@ -106,6 +108,9 @@ internal sealed class TapeRun(World world)
         Enable(35, [], [], BlunderAsync, BlunderAsync, BlunderAsync, ExportAsync);
         Enable(15, [], [], LoseCacheAsync, LoseCacheAsync);
         Enable(15, [], [], RollBackCacheAsync, RollBackCacheAsync);
+        Enable(_admin.Layout.DriveCount > 1 ? 50 : 0, [], [], BreakDriveAsync, BreakDriveAsync, BreakDriveAsync);
+        Enable(_admin.Layout.DriveCount > 1 ? 40 : 0, [], [], ShareAsync, ShareAsync, ShareAsync);
+        Enable(15, [], [], CloseAsync);
         return steps;
 
         void Enable(int percent, Fault[] storeFaults, ScsiFault[] scsiFaults, params Func<SimStore, Task>[] more)
@@ -253,6 +258,43 @@ internal sealed class TapeRun(World world)
             _admin.Volume.BeginWait(_admin.Node.Mount, offline);
         await world.PassAsync(TimeSpan.FromSeconds(Choices.Pick(1, 7)));
     }
+
+    // The defect stays until the end. One drive of each store keeps working.
+    private async Task BreakDriveAsync(SimStore store)
+    {
+        var drives = Room.Drives.Chunk(_admin.Layout.DriveCount).ElementAt(_admin.Stores.IndexOf(store));
+        if (drives.Where(one => one.Defect == Defect.None).ToList() is not [_, _, ..] working)
+            return;
+        var drive = Choices.Pick<SimDrive>(working);
+        drive.Defect = Choices.Pick<Defect>(Enum.GetValues<Defect>()[1..]);
+        world.Scheduler.Log($"{drive.Defect}", drive.Path);
+        await Choices.Pick<Func<SimStore, Task>>(ArchiveAsync, RecallAsync, RepackAsync, TendAsync)(store);
+        if (Choices.Percent(25))
+            _ = await TryAsync($"tape disable {(_admin.Layout.UsesSerials ? drive.Serial : drive.Path)}", store);
+    }
+
+    // Both nodes run a service, so the one without the lease borrows drives.
+    private async Task ShareAsync(SimStore store)
+    {
+        var own = _admin.Node;
+        foreach (var node in _nodes)
+        {
+            _admin.Node = node;
+            if (!HasArchiver)
+                _ = _admin.Start("run");
+        }
+
+        _admin.Node = own;
+        await world.PassAsync(TimeSpan.FromSeconds(4));
+        _admin.Volume.Enter(own.Mount);
+        for (int count = 0; count < 4; count++)
+            _admin.Files.Write($"shared{count}", Workloads.Applications.LargeBytes);
+        _ = await TryAsync("archive ~");
+        _ = await TryAsync("tape flush", store);
+    }
+
+    private async Task CloseAsync(SimStore store) =>
+        _ = await TryAsync($"tape {Choices.Pick("close", "close", "reopen")} {PickBarcode(store)}", store);
 
     // The command runs beside the next step.
     private Task RaceAsync(SimStore store)

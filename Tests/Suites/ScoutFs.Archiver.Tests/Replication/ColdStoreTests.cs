@@ -176,7 +176,7 @@ internal sealed class ColdStoreTests(bool hasContainers)
     public void Restores_BeyondTheLimit_WaitForEarlierOnes()
     {
         var time = new FakeTimeProvider();
-        var restores = new PendingRestores(time);
+        var restores = new PendingRestores(time, TimeSpan.FromDays(2));
         Assert.That(
             Enumerable.Range(0, PendingRestores.MaxCount + 5).Count(i => restores.TryAdd($"{i}")),
             Is.EqualTo(PendingRestores.MaxCount));

@@ -157,7 +157,7 @@ internal sealed class TapeDriveTests
     {
         using var device = new ScriptedDevice(Good, Good, Good, Good);
         var drive = Drive(device);
-        await drive.LoadAsync();
+        _ = await drive.TryLoadAsync();
         _ = await drive.SpaceFilesAsync(1);
         _ = await drive.ReadAsync(new byte[16]);
         _ = await drive.FlushAsync();
