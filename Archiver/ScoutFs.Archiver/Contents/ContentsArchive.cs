@@ -33,9 +33,6 @@ internal sealed class ContentsArchive(IArchiveVolume volume, ArchiveView store, 
     /// <summary>The clock.</summary>
     public TimeProvider Time { get => field ?? store.Set.Time; init; }
 
-    // A restore is requested again in case it has failed or expired. It takes hours, except from tape.
-    private TimeSpan RestoreInterval => store.IsTape ? TimeSpan.FromSeconds(5) : TimeSpan.FromMinutes(30);
-
     // A check may use a container that this object has read before.
     private bool CachesChecks { get; init; }
 
@@ -162,6 +159,14 @@ internal sealed class ContentsArchive(IArchiveVolume volume, ArchiveView store, 
         }
 
         progress?.Uploaded();
+
+        // Its copy counts only after the store's own read-back, so a large file need not cross a cache again.
+        if (store.Traits.VerifiesWrites && !isCompared && !isRepair && copy.Bytes > ContentsPiece.MaxBytes
+            && copy.MapSha256 is not null)
+        {
+            _ = await ReadMapAsync(copy, cancellationToken);
+            return;
+        }
 
         // Data that was just compared is not read a second time.
         if (isCompared && copy.MapSha256 is not null)
@@ -323,7 +328,8 @@ internal sealed class ContentsArchive(IArchiveVolume volume, ArchiveView store, 
             return;
         }
 
-        foreach (var expired in _restores.Where(restore => Time.GetElapsedTime(restore.Value) > RestoreInterval))
+        var interval = store.Traits.RestoreInterval;
+        foreach (var expired in _restores.Where(restore => Time.GetElapsedTime(restore.Value) > interval))
             _ = _restores.TryRemove(expired);
         if (!_restores.TryAdd(copy.Key, Time.GetTimestamp()))
             return;

@@ -82,7 +82,7 @@ internal sealed class RecallSources(ContentsArchive first)
             {
                 try
                 {
-                    await read(contents);
+                    await RepeatableRead.RunAsync(isFirst: !wasDamaged, () => read(contents));
                     return;
                 }
                 catch (Exception exception)

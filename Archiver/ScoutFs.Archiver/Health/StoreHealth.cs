@@ -65,7 +65,7 @@ internal sealed record StoreHealth(string Name, string Location, string? Fault)
                     IsFull = await store.Reserve.IsSpentAsync(cancellationToken),
                     RecoveryFault = assessment.Fault,
                     Caveat = assessment.Caveat,
-                    Media = store.IsTape ? await store.ReadMediaHealthAsync(cancellationToken) : null,
+                    Media = store.Traits.HasRemovableMedia ? await store.ReadMediaHealthAsync(cancellationToken) : null,
                 };
                 var pending = store.IsFirst ? [] : await CatalogueReplicas.ListPendingAsync(
                     store, fsid.Value, cancellationToken);

@@ -43,7 +43,7 @@ internal sealed class ReadaheadQueue(
     public Func<bool> MustYield { get; set; } = () => false;
 
     /// <summary>The data comes from tape.</summary>
-    public bool IsSequential => recall.Sources.Preferred.IsTape;
+    public bool IsSequential => recall.Sources.Preferred.Traits.IsSequential;
 
     /// <summary>The most that is read ahead of one reader.</summary>
     public ulong MaxBytes =>

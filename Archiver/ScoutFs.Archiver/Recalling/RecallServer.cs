@@ -59,7 +59,7 @@ internal sealed class RecallServer : IDisposable
     private readonly ReadaheadQueue _ahead;
     private readonly FolderReadahead? _folders;
     private readonly RecallSettings _settings;
-    private readonly bool _hasTape;
+    private readonly bool _hasSequential;
 
     // Limits the steps of recalls that have given up their slot in the queue.
     private readonly SemaphoreSlim _longSteps;
@@ -87,8 +87,8 @@ internal sealed class RecallServer : IDisposable
     {
         (_volume, _settings) = (volume, settings);
         _recall = new ContentsRecall(volume, contents);
-        _hasTape = contents.Store.Set.HasTape;
-        _hasColdCopies = contents.Store.Set.All.Any(store => store is { IsCold: true, IsTape: false });
+        _hasSequential = contents.Store.Set.HasSequential;
+        _hasColdCopies = contents.Store.Set.All.Any(store => store is { IsCold: true, Traits.IsSequential: false });
         _queue = new RecallQueue(settings);
         _report = report;
         _failures = report.Counter("recall_failures", "Recalls that ended with EIO because every copy is lost.");
@@ -153,7 +153,7 @@ internal sealed class RecallServer : IDisposable
     // Returns false if the node ended the stream.
     private async Task<bool> WatchAsync(CancellationToken cancellationToken)
     {
-        if (_hasTape || _hasColdCopies)
+        if (_hasSequential || _hasColdCopies)
             await _volume.ExtendWaitsAsync(_hasColdCopies ? ColdTimeout : TapeTimeout, cancellationToken);
         using var time = new CancellationTokenSource(RelistInterval, _time);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, time.Token);

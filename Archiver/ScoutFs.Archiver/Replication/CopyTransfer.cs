@@ -145,7 +145,7 @@ internal sealed class CopyTransfer(ContentsArchive contents, bool readsBack)
                 RestoreAsync);
 
             // Segments return from tape in order, and a copy that overtakes them would have to start over.
-            if (target.Set.HasTape && copy.Bytes >= SegmentedStore.MinResumableBytes)
+            if (target.Set.HasSequential && copy.Bytes >= SegmentedStore.MinResumableBytes)
                 _ = await ReadAsync(pieces[^1]);
             await using var writer = target.Create(copy.Key, (long)copy.Bytes);
             foreach (var piece in pieces)

@@ -57,7 +57,7 @@ internal sealed class ArchiverSession(
             return new ArchiverSession(
                 settings, await host.OpenVolumeAsync(settings, stores.ArchiveId, cancellationToken), stores)
             {
-                Tapes = stores.HasTape ? new TapeMovers(host, settings) : null,
+                Tapes = TapeMovers.TryCreate(host, settings),
             };
         }
         catch

@@ -23,6 +23,10 @@ internal sealed class TapeMovers(ArchiverHost host, ArchiverSettings settings) :
 
     private IEnumerable<StoreSettings> Stores => settings.Stores.Where(store => store.Tape is not null);
 
+    /// <summary>Creates them; null if no store needs one.</summary>
+    public static TapeMovers? TryCreate(ArchiverHost host, ArchiverSettings settings) =>
+        settings.Stores.Any(store => store.Tape is not null) ? new(host, settings) : null;
+
     /// <summary>Runs them as a service beside other work, until that returns.</summary>
     public async Task RunBesideAsync(Func<CancellationToken, Task> work, MoverReport report, CancellationToken end) =>
         await Attempt.CatchAsync(

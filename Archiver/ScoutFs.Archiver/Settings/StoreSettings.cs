@@ -35,6 +35,9 @@ internal sealed record StoreSettings(string Directory, S3Location? Bucket, strin
     /// <summary>The library for which it is the cache, or null.</summary>
     public TapeSettings? Tape { get; init; }
 
+    /// <summary>How it behaves.</summary>
+    public StoreTraits Traits => Tape?.TraitsOf(isEncrypted: KeyFile is not null) ?? new();
+
     /// <summary>Whether it is a directory.</summary>
     public bool IsDirectory => Bucket is null && Azure is null;
 

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Hosting;
 
 namespace ScoutFs.Archiver.Settings;
@@ -25,6 +26,9 @@ internal sealed record TapeSettings(string? Changer, IReadOnlyList<string> Drive
     /// <summary>The least for which a further drive is used. It grows with the time that a mount takes.</summary>
     public long StreamBytes { get; init; } = 16 << 20;
 
+    /// <summary>The number of objects whose records are worth a new run of the cache's index.</summary>
+    public int PackCount { get; init; } = 1000;
+
     /// <summary>The most drives that write at a time.</summary>
     public int MaxWriters { get; init; } = 1000;
 
@@ -36,6 +40,18 @@ internal sealed record TapeSettings(string? Changer, IReadOnlyList<string> Drive
 
     /// <summary>The administrator loads encryption keys into the drives, so the mover does not remove them.</summary>
     public bool KeepsDriveKeys { get; init; }
+
+    /// <summary>How the store behaves. Its mover drops requests that are not repeated.</summary>
+    public StoreTraits TraitsOf(bool isEncrypted) => new()
+    {
+        RestoreLifetime = TimeSpan.FromMinutes(1),
+        RestoreInterval = TimeSpan.FromSeconds(5),
+        CacheBytes = CacheBytes,
+        IsSequential = true,
+        HasRemovableMedia = true,
+        RecordsOwnReads = true,
+        VerifiesWrites = !isEncrypted,
+    };
 
     /// <summary>Reads the group "tape" of a store; null if it has none.</summary>
     public static TapeSettings? TryRead(SettingsReader reader, string key)

@@ -36,13 +36,11 @@ internal sealed class ArchiveStore : ArchiveView
         : base(set)
     {
         (Label, _store, _time) = (label, store, set.Time);
-        (IsTape, CacheBytes) = (settings.Tape is not null, settings.Tape?.CacheBytes ?? long.MaxValue);
-
-        // The slowest restore takes two days. A tape mover drops requests that are not repeated.
-        var lifetime = IsTape ? TimeSpan.FromMinutes(1) : TimeSpan.FromDays(2);
-        Restores = new PendingRestores(_time, lifetime);
-        _copyRestores = IsTape ? new PendingRestores(_time, lifetime, CacheBytes / 4) : null;
-        (IsCold, MayBeCold) = (settings.IsCold, settings.IsCold || IsTape || !settings.IsDirectory);
+        (Traits, IsCold) = (settings.Traits, settings.IsCold);
+        Restores = new PendingRestores(_time, Traits.RestoreLifetime);
+        if (Traits.CacheBytes is { } bytes)
+            _copyRestores = new PendingRestores(_time, Traits.RestoreLifetime, bytes / 4);
+        MayBeCold = IsCold || Traits.HasRemovableMedia || !settings.IsDirectory;
         var limit = settings.BytesPerSecond == 0 ? null : new BandwidthLimit(settings.BytesPerSecond, _time);
         _watchdog = new StoreWatchdog(store.Name, () => CheckAsync(CancellationToken.None), _time)
         {
@@ -51,13 +49,11 @@ internal sealed class ArchiveStore : ArchiveView
         Reserve = new ReserveStore(new WatchedStore(store, _watchdog), settings.Reserve, _time);
         _unthrottled = new SegmentedStore(Reserve, _time);
         _background = limit is null ? _unthrottled : new ThrottledStore(set, _unthrottled, limit, isUrgent: false);
-
-        // The mover of a tape store records its own reads. Those of the archiver reach only the cache.
-        if (MayBeCold && !IsTape)
+        if (MayBeCold && !Traits.RecordsOwnReads)
             Evidence = new CopyEvidence(this, settings.IsDirectory ? "" : settings.Location, _time);
         ForRecall = limit is null
             ? this
-            : new ThrottledStore(set, _unthrottled, limit, isUrgent: true) { IsTape = IsTape, Evidence = Evidence };
+            : new ThrottledStore(set, _unthrottled, limit, isUrgent: true) { Traits = Traits, Evidence = Evidence };
     }
 
     /// <summary>Its name in the configuration, and the label that it must have.</summary>
@@ -91,7 +87,7 @@ internal sealed class ArchiveStore : ArchiveView
     public TimeSpan Latency => _watchdog.Latency;
 
     /// <summary>How much restored data it holds at a time.</summary>
-    public long CacheBytes { get; }
+    public long CacheBytes => Traits.CacheBytes ?? long.MaxValue;
 
     /// <inheritdoc cref="StoreWatchdog.Hang"/>
     public string? Hang => _watchdog.Hang;
@@ -206,7 +202,7 @@ internal sealed class ArchiveStore : ArchiveView
 
     /// <inheritdoc/>
     public override async Task<IReadOnlyList<string>> LocateAsync(string key, CancellationToken cancellationToken) =>
-        IsTape ? await base.LocateAsync(key, cancellationToken) : [];
+        Traits.HasRemovableMedia ? await base.LocateAsync(key, cancellationToken) : [];
 
     /// <inheritdoc/>
     protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(_background);

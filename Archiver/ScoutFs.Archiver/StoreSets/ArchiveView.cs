@@ -15,8 +15,8 @@ internal abstract class ArchiveView(StoreSet set) : ForwardingStore
     /// <summary>Its copies are cold, or a lifecycle rule may make them so.</summary>
     public bool MayBeCold { get; init; }
 
-    /// <summary>It is one store, whose file data is on tape.</summary>
-    public bool IsTape { get; init; }
+    /// <summary>Its behavior, if it is one store.</summary>
+    public StoreTraits Traits { get; init; } = new();
 
     /// <summary>The reads that count later; null if none does, as in a directory that is not cold.</summary>
     public CopyEvidence? Evidence { get; init; }

@@ -59,8 +59,8 @@ internal sealed class StoreSet : IDisposable
     /// <summary>In the order in which to read: those that were available when last used come first.</summary>
     public IReadOnlyList<ArchiveStore> InReadOrder => [.. All.OrderBy(store => store.HasFailed)];
 
-    /// <summary>A recall may have to wait for a cartridge.</summary>
-    public bool HasTape => All.Any(store => store.IsTape);
+    /// <summary>One of them <see cref="StoreTraits.IsSequential"/>.</summary>
+    public bool HasSequential => All.Any(store => store.Traits.IsSequential);
 
     /// <summary>Lets a repair wait for its source on tape; null: the repair fails, and is repeated later.</summary>
     public Func<StoreException, CancellationToken, Task>? WaitForTape { get; set; }

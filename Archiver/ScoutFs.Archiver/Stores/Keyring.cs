@@ -60,7 +60,7 @@ internal sealed class Keyring(IObjectStore store, string keyFile, SecretFiles fi
         var mark = await FindMarkAsync(cancellationToken);
         if (mark is null && !(IsBeingSetUp && await HasDataAsync(cancellationToken)))
             return null;
-        if (mark is { Format: StoreMark.TapeFormat })
+        if (mark is { IsOfTapeCache: true })
             throw StoreMark.NeedsTape(store);
         if (mark is { Format: not StoreMark.EncryptedFormat })
         {

@@ -101,6 +101,7 @@ internal sealed class ObjectKind
         new("tape/reports/", Role.Bookkeeping, Rewrite.Rotating, OnTape.No),
         new("tape/requests/", Role.Bookkeeping, Rewrite.Seldom, OnTape.No),
         new("tape/resident/", Role.Bookkeeping, Rewrite.Never, OnTape.No),
+        new("tape/runs/", Role.Bookkeeping, Rewrite.Never, OnTape.Once),
         new("tape/status", Role.Bookkeeping, Rewrite.Rotating, OnTape.No),
         new("tape/stuck/", Role.Bookkeeping, Rewrite.Seldom, OnTape.No),
         new("tape/tombstones/", Role.Bookkeeping, Rewrite.Never, OnTape.No),

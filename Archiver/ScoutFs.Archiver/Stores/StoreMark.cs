@@ -24,6 +24,9 @@ internal sealed record StoreMark
     /// <summary>The format in the mark of a tape store's cache, which would look like a store without data.</summary>
     public const int TapeFormat = 1001;
 
+    /// <summary>The same for a cache whose records may be in sorted runs.</summary>
+    public const int PackedTapeFormat = 1002;
+
     /// <summary>The format of new archives. This program also reads and writes all earlier ones.</summary>
     public const int CurrentFormat = 5;
 
@@ -53,6 +56,10 @@ internal sealed record StoreMark
     [JsonIgnore]
     public bool AllowsContainers => Format >= 2;
 
+    /// <summary>It identifies the cache of a tape store, not an archive.</summary>
+    [JsonIgnore]
+    public bool IsOfTapeCache => Format is TapeFormat or PackedTapeFormat;
+
     /// <summary>Reads the mark of a store.</summary>
     /// <exception cref="StoreException">There is no archive (<c>IsMissing</c>), or it has a newer format, whose objects
     /// this version could mistake for garbage.</exception>
@@ -60,7 +67,7 @@ internal sealed record StoreMark
         await ReadAnyAsync(store, cancellationToken) switch
         {
             { Format: EncryptedFormat } plain => throw NeedsKey(store, plain.KeyId),
-            { Format: TapeFormat } => throw NeedsTape(store),
+            { IsOfTapeCache: true } => throw NeedsTape(store),
             var mark => mark,
         };
 
@@ -81,7 +88,7 @@ internal sealed record StoreMark
             await using var stream = await store.OpenAsync(Key, 0, null, cancellationToken);
             var mark = await JsonSerializer.DeserializeAsync(
                 stream, StoreMarkJson.Default.StoreMark, cancellationToken);
-            return mark is { Format: (>= 1 and <= CurrentFormat) or EncryptedFormat or TapeFormat }
+            return mark is { Format: (>= 1 and <= CurrentFormat) or EncryptedFormat } or { IsOfTapeCache: true }
                 ? mark
                 : throw new StoreException(
                     $"The archive {store.Name} has format {mark?.Format}, but this version supports formats 1 to "
@@ -127,8 +134,8 @@ internal sealed record StoreMark
     /// <summary>Whether a stored mark is that of the same archive, in a later format that this program knows.</summary>
     public static bool IsUpgrade(ReadOnlySpan<byte> before, ReadOnlySpan<byte> after)
     {
-        return Parse(before) is { } old && Parse(after) is { Format: <= CurrentFormat } now
-            && now.Id == old.Id && now.Format > old.Format;
+        return Parse(before) is { } old && Parse(after) is { } now && now.Id == old.Id && now.Format > old.Format
+            && (now.Format <= CurrentFormat || (old.IsOfTapeCache && now.IsOfTapeCache));
 
         static StoreMark? Parse(ReadOnlySpan<byte> json) =>
             StoreCalls.TryParse(Encoding.UTF8.GetString(json), StoreMarkJson.Default.StoreMark);

@@ -66,7 +66,7 @@ internal sealed class CacheEvictor(TapePool pool)
             var entry = TapeKeys.TryParse(key)! with { Bytes = length };
             if (await pool.Cache.HasAsync(TapeKeys.Queue + TapeKeys.NameOf(entry), end))
                 continue;
-            if (await pool.Cache.IsSettledAsync(entry.Version, end) || await pool.Cache.IsDeadAsync(entry, end))
+            if (await pool.Cache.IsSettledAsync(entry, end) || await pool.Cache.IsDeadAsync(entry, end))
             {
                 await pool.Cache.DeleteAsync(key, end);
                 _ = _restored.TryRemove(entry.Version, out _);

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
@@ -58,16 +59,17 @@ internal sealed class CacheRecovery(TapePool pool)
             throw TapePool.Refusal("Another command is recovering another store into this cache.");
         var cartridge = await pool.UpdateAsync(
             barcode,
-            one => one.Label == label ? one with
-            {
-                State =
-                one.State == CartridgeState.Lost ? CartridgeState.Unscanned : one.State
-            }
+            one => one.Label == label
+                ? one with { State = one.State == CartridgeState.Lost ? CartridgeState.Unscanned : one.State }
                 : one.Label.Sequence < label.Sequence || one.State == CartridgeState.Lost
                     ? new(label, CartridgeState.Unscanned, []) { Sequence = label.Sequence, IsWorm = isWorm }
                     : throw TapePool.Refusal($"A newer cartridge of this store has the name {barcode}."),
             end);
-        return await new CartridgeScan(pool, cartridge, isThorough: false, isRecovering).RunAsync(end);
+        var covered = isRecovering ? (await Cache.Index.ReadManifestAsync(end)).Covered : null;
+        return await new CartridgeScan(pool, cartridge, isThorough: false, isRecovering)
+        {
+            Skipped = covered?.GetValueOrDefault(label.Id) ?? new(0, 0),
+        }.RunAsync(end);
 
         async Task IdentifyAsync(MountedTape tape)
         {
@@ -114,7 +116,7 @@ internal sealed class CacheRecovery(TapePool pool)
 
         foreach (var known in missing)
             _ = await pool.UpdateAsync(known.Barcode, _ => known with { State = CartridgeState.Unscanned }, end);
-        await Cache.WriteMarkAsync(last.Label.Store, end);
+        await Cache.WriteMarkAsync(last.Label.Store, mayPack: checkpoint?.Index is not null, end);
         foreach (string key in new[] { TapeKeys.Recovering, Installed, TapeCheckpoint.Key })
             await Cache.DeleteAsync(key, end);
         var at = DateTimeOffset.FromUnixTimeMilliseconds(last.Checkpoint?.Sequence ?? last.Sequence);
@@ -191,19 +193,22 @@ internal sealed class CacheRecovery(TapePool pool)
         foreach (string part in parts)
         {
             if (!await Cache.HasAsync(part, end))
-                left.Add(await Cache.FindPlaceAsync(TapeKeys.VersionOfPart(part), end));
+                left.Add(await Cache.FindPlaceAsync(TapeKeys.PartOf(part), end));
         }
 
         var byCartridge = left.OfType<TapePlace>().ToLookup(place => place.Barcode);
-        foreach (var places in byCartridge.Where(same => pool.Library.Has(same.Key)))
-        {
-            await pool.UseAsync(places.Key, "reading the catalogue on", async (tape, cartridge) =>
+        var restored = new ConcurrentBag<TapePlace>();
+        await Task.WhenAll(byCartridge.Where(same => pool.Library.Has(same.Key)).Select(places => Task.Run(
+            () => pool.UseAsync(places.Key, "reading the catalogue on", async (tape, _) =>
             {
                 foreach (var place in places.OrderBy(place => (place.Member.File, place.Member.Offset)))
-                    _ = await pool.RestoreAsync(tape, place.Member, end) && left.Remove(place);
-            }, end);
-        }
-
+                {
+                    if (await pool.RestoreAsync(tape, place.Member, end))
+                        restored.Add(place);
+                }
+            }, end),
+            end)));
+        _ = left.RemoveAll(restored.Contains!);
         var sources = left.Select(place => place?.Barcode ?? "any cartridge").Distinct();
         return left is [] ? null : $"{left.Count} catalogue parts were not read from {string.Join(", ", sources)}.";
     }

@@ -12,6 +12,8 @@ namespace ScoutFs.Archiver.TapeMoving;
 /// <summary>The only code that erases a cartridge.</summary>
 internal sealed class CartridgeLabeling(TapePool pool)
 {
+    private const string Canceled = "It was canceled.";
+
     /// <summary>Adds a cartridge to the store.</summary>
     /// <param name="barcode">The cartridge.</param>
     /// <param name="isForced">It may have foreign or unreadable data.</param>
@@ -103,7 +105,7 @@ internal sealed class CartridgeLabeling(TapePool pool)
 
         await foreach (var entry in pool.Cache.ListEntriesAsync(old.Label, end))
         {
-            if ((await pool.Cache.FindPlaceAsync(entry.Version, end))?.LabelId == old.Label.Id)
+            if ((await pool.Cache.FindPlaceAsync(entry, end))?.LabelId == old.Label.Id)
                 await pool.Cache.DeleteAsync(TapeKeys.PlaceOf(entry.Version), end);
         }
 
@@ -123,6 +125,7 @@ internal sealed class CartridgeLabeling(TapePool pool)
     {
         string store = await pool.Cache.RequireStoreIdAsync(end), id = $"{UniqueIds.New():n}";
         var label = new TapeLabel(store, pool.Name, barcode, id, await pool.NextSequenceAsync(end));
+        var checkpoint = await pool.FindLastCheckpointAsync(end);
         await pool.Library.UseAsync(barcode, "labeling", async tape =>
         {
             // The label of an interrupted command stays, because a WORM cartridge takes no other.
@@ -131,7 +134,7 @@ internal sealed class CartridgeLabeling(TapePool pool)
                 && (own.Store, own.Barcode) == (label.Store, barcode) && await tape.EndsBeforeAsync(1))
                 label = own;
             else
-                await tape.RelabelAsync(label, () => end.IsCancellationRequested ? "It was canceled." : whyNot(tape));
+                await tape.RelabelAsync(label, () => end.IsCancellationRequested ? Canceled : whyNot(tape), checkpoint);
             var cartridge = new Cartridge(label, CartridgeState.Open, [])
             {
                 Sequence = label.Sequence,

@@ -129,19 +129,19 @@ internal sealed class CartridgeRepack(TapePool pool, TapeWriter writer, CacheEvi
     {
         await foreach (var entry in Cache.ListEntriesAsync(label, end).Where(entry => TapeKeys.IsPart(entry.Key)))
         {
-            if (await Cache.FindPlaceAsync(entry.Version, end) is { } place && place.LabelId == label.Id
+            if (await Cache.FindPlaceAsync(entry, end) is { } place && place.LabelId == label.Id
                 && !await Cache.IsIntactAsync(place.Member.Entry, end) && await Cache.HasAsync(entry.Key, end))
                 _ = await pool.RestoreAsync(tape, place.Member, end);
         }
     }
 
     private async Task<bool> IsPlacedOnAsync(Cartridge cartridge, BundleEntry entry, CancellationToken end) =>
-        (await Cache.FindPlaceAsync(entry.Version, end))?.LabelId == cartridge.Label.Id;
+        (await Cache.FindPlaceAsync(entry, end))?.LabelId == cartridge.Label.Id;
 
     // Each flush takes care of the unversioned objects.
     private async Task<bool> IsUnsettledAsync(BundleEntry entry, CancellationToken end) =>
         TapeKeys.IsVersioned(entry.Key)
-            && !await Cache.IsSettledAsync(entry.Version, end) && !await Cache.IsDeadAsync(entry, end);
+            && !await Cache.IsSettledAsync(entry, end) && !await Cache.IsDeadAsync(entry, end);
 
     // Visits the unsettled members of each file, and returns the files whose index the tape has delivered.
     private async Task<HashSet<int>> WalkAsync(
@@ -176,7 +176,7 @@ internal sealed class CartridgeRepack(TapePool pool, TapeWriter writer, CacheEvi
     {
         var files = Enumerable.Range(1, cartridge.LastFile).Where(cartridge.HasVerified)
             .Concat(cartridge.UnknownFiles ?? [])
-            .Concat(await Cache.Medium.ListNumbersAsync<int>(TapeKeys.IndexesOf(cartridge.Label), end));
+            .Concat(await Cache.ListIndexesAsync(cartridge.Label, end));
         foreach (int file in files.Except(listed))
         {
             if (await Cache.FindIndexAsync(cartridge.Label, file, end) is { } entries

@@ -23,8 +23,11 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
 
     // The files that the tape's last header vouches for.
     private Cartridge _vouched = cartridge with { Verified = [] };
-    private Cartridge _found = cartridge with { Verified = [], Bytes = 0, Checkpoint = null, Doubt = null };
+    private Cartridge _found = Cartridge.Unknown(cartridge.Barcode);
     private bool _hasFaults;
+
+    /// <summary>The beginning of the cartridge that it does not read, because the cache has all its records.</summary>
+    public PlaceManifest.Coverage Skipped { get; init; } = new(0, 0);
 
     private bool IsBackground { get; init; }
 
@@ -51,15 +54,22 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
     {
         string barcode = cartridge.Barcode;
         int lostBefore = pool.LossCounts.GetValueOrDefault(barcode);
+        _found = cartridge.Until(Skipped) with { LastFile = cartridge.LastFile, Doubt = null };
         if (!isThorough)
+        {
+            int late = 0;
+            await pool.UseAsync(barcode, "listing", async (tape, _) => late = await tape.FindLateFileAsync(), end);
             _ = await pool.WalkAsync(
-                barcode, "listing", (_, _, bundle) => Task.FromResult(NoteHeader(bundle)), null, end);
+                barcode, "listing", (_, _, bundle) => Task.FromResult(NoteHeader(bundle)), null, end, Math.Max(1, late));
+        }
+
         int last = await pool.WalkAsync(
             barcode,
             isThorough ? "verifying" : "scanning",
             (tape, file, bundle) => VisitAsync(tape, file, bundle, end),
             null,
             end,
+            Skipped.LastFile + 1,
             IsBackground);
         _hasFaults |= last != _found.LastFile;
         for (int file = last + 1; file <= cartridge.LastFile; file++)
@@ -76,7 +86,7 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
         // If the cache knew the whole cartridge, the other files are those of failed writes.
         var unaccounted = unknown
             .Where(file => cartridge.State == CartridgeState.Unscanned || cartridge.MayHaveData(file))
-            .Union(cartridge.UnknownFiles?.Where(file => file > last) ?? []).ToList();
+            .Union(cartridge.UnknownFiles?.Where(file => file > last || file <= Skipped.LastFile) ?? []).ToList();
         var state = cartridge.State switch
         {
             CartridgeState.Full or CartridgeState.Draining or CartridgeState.Empty => cartridge.State,
@@ -179,7 +189,7 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
         {
             if (!await pool.VerifyAsync(tape, member, end))
                 await CondemnAsync(member, end);
-            else if (await Cache.FindPlaceAsync(member.Entry.Version, end) is { } place
+            else if (await Cache.FindPlaceAsync(member.Entry, end) is { } place
                 && place.IsAt(cartridge.Label, member) && (place.IsBad || place.IsUnread))
                 await Cache.WritePlaceAsync(place with { IsBad = false, IsUnread = false }, end);
         }
@@ -193,7 +203,7 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
     {
         var entry = place.Member.Entry;
         using var held = await pool.Adopting.EnterAsync(entry.Key, end);
-        if (TapeKeys.IsVersioned(entry.Key) && await Cache.FindPlaceAsync(entry.Version, end) is null
+        if (TapeKeys.IsVersioned(entry.Key) && await Cache.FindPlaceAsync(entry, end) is null
             && !await Cache.IsDeadAsync(entry, end))
         {
             await Cache.WritePlaceAsync(place with { IsBad = true }, end);
@@ -205,7 +215,7 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
 
     private async Task<bool> IsBuriedAsync(BundleEntry entry, CancellationToken end) =>
         await Cache.FindCurrentAsync(entry, end) is null
-            && await Cache.HasAsync(TapeKeys.TombstoneOf(entry.Version), end);
+            && await Cache.HasTombstoneAsync(entry, end);
 
     private async Task AdoptAsync(TapePlace place, bool wasRead, CancellationToken end)
     {
@@ -214,10 +224,10 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
         bool isVersioned = TapeKeys.IsVersioned(entry.Key);
         if (isVersioned ? await IsBuriedAsync(entry, end) : !isRecovering)
             return;
-        var known = await Cache.FindPlaceAsync(entry.Version, end);
+        var known = await Cache.FindPlaceAsync(entry, end);
         if (known?.IsAt(cartridge.Label, place.Member) == true
             ? wasRead && known != place
-            : known?.Sequence < place.Sequence || await Cache.LocateAsync(entry.Version, end) is null)
+            : known?.Sequence < place.Sequence || await Cache.LocateAsync(entry, end) is null)
             await Cache.WritePlaceAsync(place with { IsUnread = !wasRead }, end);
         if (!isVersioned)
             return;
@@ -225,7 +235,7 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
         var current = await Cache.FindAsync(entry.Key, end);
         if (current == entry || await IsBuriedAsync(entry, end))
             return;
-        bool isLater = current is not null && (await Cache.FindPlaceAsync(current.Version, end) is { } other
+        bool isLater = current is not null && (await Cache.FindPlaceAsync(current, end) is { } other
             ? (other.Sequence, other.Member.File).CompareTo((place.Sequence, place.Member.File)) < 0
             : string.CompareOrdinal(current.Version, entry.Version) < 0);
 

@@ -26,6 +26,7 @@ internal sealed class DriveTest(TapePool pool, string barcode, long bytes)
 
     // What the last drive has written.
     private (string Drive, Bundle Bundle)? _earlier;
+    private bool _protectsBlocks;
 
     /// <summary>Tests some drives in turn. The last result has the trace of all commands.</summary>
     public async Task RunAsync(IEnumerable<string> drives, Action<TapeJobReply.Result> report, CancellationToken end)
@@ -82,7 +83,7 @@ internal sealed class DriveTest(TapePool pool, string barcode, long bytes)
         if (tape.IsAppendOnly && !await tape.RefusesOverwriteAsync())
             throw Failure("It reports append-only mode, but has overwritten the label. Update its firmware.");
         _earlier = (drive, first);
-        return $"It writes {writing}/s and reads {reading}/s. "
+        return $"It writes {writing}/s and reads {reading}/s, {(_protectsBlocks ? "with" : "without")} block protection. "
             + (pool.Library.FindWeakness(drive) ?? "It has all protections against overwriting.");
     }
 
@@ -91,6 +92,7 @@ internal sealed class DriveTest(TapePool pool, string barcode, long bytes)
     {
         string sha256 = Convert.ToHexStringLower(SHA256.HashData(_noise));
         await tape.ProveEndAsync(label, lastFile, label.Sequence);
+        _protectsBlocks = tape.ProtectsBlocks;
         var bundle = Bundle.Of(
             new(BundleHeader.CurrentFormat, label, tape.EndFile, label.Sequence, false, []),
             [.. Enumerable.Range(0, count).Select(

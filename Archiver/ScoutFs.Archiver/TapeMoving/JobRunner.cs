@@ -15,12 +15,20 @@ namespace ScoutFs.Archiver.TapeMoving;
 /// <summary>Does what the tape commands ask for. Thread-safe.</summary>
 internal sealed class JobRunner(
     TapePool pool, TapeWriter writer, CacheEvictor evictor, CartridgeUpkeep upkeep, UnfencedMovers unfenced)
+    : IDisposable
 {
     private const string ClosedByHand = "An administrator has closed it.";
 
     private readonly CacheRecovery _recovery = new(pool);
+    private readonly IndexRecovery _index = new(pool);
     private readonly CartridgeLabeling _labeling = new(pool);
     private readonly CartridgeRepack _repack = new(pool, writer, evictor);
+
+    /// <summary>Follows each forced flush.</summary>
+    public required Func<CancellationToken, Task> Pack { get; init; }
+
+    /// <inheritdoc/>
+    public void Dispose() => _index.Dispose();
 
     /// <summary>Runs a job. The failure of one cartridge does not stop the others.</summary>
     /// <param name="job">The job.</param>
@@ -33,13 +41,18 @@ internal sealed class JobRunner(
         bool hasFailed = false;
         await ReportAsync("", async () =>
         {
-            if (job.Verb is not ("takeover" or "disable" or "enable" or "close" or "reopen"))
+            if (job.Verb is not ("takeover" or "disable" or "enable" or "close" or "reopen" or "upgrade"))
             {
                 await pool.Lender.RefreshAsync(end);
                 await pool.Library.ClaimDrivesAsync(end);
                 await pool.Library.RefreshAsync(expectsChange: true, end);
             }
 
+            if (job.Verb == "recover" && await pool.Cache.FindStoreIdAsync(end) is not null
+                && await _index.RepairAsync(end) is { } repair)
+                return repair;
+            if (job.Verb == "scan")
+                await _index.UndoAsync(end);
             int count = job.Verb is "label" or "verify" or "scan" or "recover" ? pool.Library.LocalCount : 1;
             await Parallel.ForEachAsync(
                 (await ListSubjectsAsync(job, end)).Except(done),
@@ -51,6 +64,7 @@ internal sealed class JobRunner(
                     await writer.FlushAsync(isForced: true, end);
                     await evictor.TrimAsync(isFull: false, end);
                     long freed = job.HasFlag ? await evictor.EvictAsync(long.MaxValue, sparesHeld: false, end) : 0;
+                    await Pack(end);
                     var cartridges = await pool.Cache.ListCartridgesAsync(end);
                     if (cartridges.Find(IsSuspect) is { } suspect)
                         throw TapePool.Refusal($"Only the new data is safely on tape. {suspect.FindProblem()}");
@@ -66,6 +80,9 @@ internal sealed class JobRunner(
                         },
                         end);
                     return summary;
+                case "upgrade":
+                    await pool.Cache.WriteMarkAsync(await pool.Cache.RequireStoreIdAsync(end), true, end, true);
+                    return "Its cache has the current format, so the mover packs its records after each flush.";
                 case "recover":
                     return hasFailed && !job.HasFlag
                         ? throw TapePool.Refusal("The recovery is unfinished. Correct the faults, or add --partial.")
@@ -108,6 +125,7 @@ internal sealed class JobRunner(
                 return present is [] ? throw TapePool.Refusal("There is no cartridge to scan. Insert one.") : present;
             case { Verb: "recover" }:
                 await _recovery.RequireLostAsync(end);
+                await _index.InstallAsync(present.Where(pool.Library.Has), job.HasFlag, end);
                 var done = (await pool.Cache.ListCartridgesAsync(end)).Where(
                     one => one.IsKept && (job.HasFlag || one.Note is null));
                 return [.. present.Except(done.Select(one => one.Barcode))];

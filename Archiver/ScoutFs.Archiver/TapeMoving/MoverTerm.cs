@@ -25,6 +25,8 @@ internal sealed class MoverTerm : IDisposable
     private readonly CacheEvictor _evictor;
     private readonly TapeRecalls _recalls;
     private readonly CartridgeUpkeep _upkeep;
+    private readonly PlacePacker _packer;
+    private readonly JobRunner _runner;
     private readonly JobServer _jobs;
     private readonly SemaphoreSlim _publishing = new(1);
 
@@ -44,8 +46,14 @@ internal sealed class MoverTerm : IDisposable
         (_pool, _host, _writer, _evictor) = (pool, host, new TapeWriter(pool), new CacheEvictor(pool));
         (_recalls, _unfenced) = (new TapeRecalls(pool, _evictor), unfenced);
         (_upkeep, WritesAfter) = (new CartridgeUpkeep(pool), writesAfter);
-        var runner = new JobRunner(pool, _writer, _evictor, _upkeep, unfenced);
-        _jobs = new JobServer(pool, runner, PublishAsync, ownJob, IsService);
+        _packer = new PlacePacker(pool, _writer);
+
+        // A service packs without keeping the command waiting.
+        _runner = new JobRunner(pool, _writer, _evictor, _upkeep, unfenced)
+        {
+            Pack = IsService ? _ => Task.CompletedTask : _packer.RunAsync,
+        };
+        _jobs = new JobServer(pool, _runner, PublishAsync, ownJob, IsService);
     }
 
     /// <summary>It pauses the archivers while the cache is behind.</summary>
@@ -84,6 +92,8 @@ internal sealed class MoverTerm : IDisposable
     public void Dispose()
     {
         _writer.Dispose();
+        _packer.Dispose();
+        _runner.Dispose();
         _publishing.Dispose();
     }
 
@@ -107,6 +117,16 @@ internal sealed class MoverTerm : IDisposable
         ];
         if (IsService)
         {
+            var flushed = _writer.Flushed.Next;
+            tasks.Add(async token =>
+            {
+                while (true)
+                {
+                    await flushed.WaitAsync(token);
+                    flushed = _writer.Flushed.Next;
+                    await _packer.RunAsync(token);
+                }
+            });
             tasks.Add(async token =>
             {
                 await Task.Delay(UpkeepInterval, _pool.Time, token);

@@ -26,6 +26,8 @@ internal sealed class StoreSnapshot(TapeCache cache) : IDisposable
 
     private readonly ScratchFile _copies = new();
     private readonly Dictionary<BundleEntry, long> _offsets = [];
+    private readonly Dictionary<string, TapePlace> _places = [];
+    private PlaceManifest? _index;
 
     /// <summary>The folders outside the volumes.</summary>
     public static string[] RootFolders { get; } = [.. RootPrefixes(areFolders: true)];
@@ -36,14 +38,14 @@ internal sealed class StoreSnapshot(TapeCache cache) : IDisposable
     /// <summary>The other small objects.</summary>
     public List<BundleEntry> State { get; } = [];
 
-    /// <summary>The keys of all catalogue parts.</summary>
+    /// <summary>The keys of all catalogue parts, and of the runs of the index.</summary>
     public List<string> Parts { get; private set; } = [];
 
     /// <summary>Those that are not on tape.</summary>
     public List<BundleEntry> NewParts { get; } = [];
 
     /// <summary>Those of them that have been written since. A merge may have deleted their places again.</summary>
-    public ConcurrentDictionary<string, bool> WrittenParts { get; } = new();
+    public ConcurrentDictionary<string, TapePlace> WrittenParts { get; } = new();
 
     /// <summary>Why objects could not be read.</summary>
     public ConcurrentDictionary<BundleEntry, StoreException> Failures { get; } = new();
@@ -71,17 +73,26 @@ internal sealed class StoreSnapshot(TapeCache cache) : IDisposable
 
         var receipts = Parts.Select(ArchiveKeys.ReceiptOf).ToHashSet();
         _ = State.RemoveAll(entry => ObjectKind.Receipt.Has(entry.Key) && !receipts.Contains(entry.Key));
+
+        // A tombstone in a run is younger than the marker of the object that has replaced its version.
+        _index = await cache.MayPackAsync(end) ? await cache.Index.ReadManifestAsync(end) : null;
+        var runs = _index?.Runs.ToDictionary(run => run.Key) ?? [];
+        Parts.AddRange(runs.Keys);
         foreach (string key in Parts)
         {
-            if (!await cache.IsSettledAsync(TapeKeys.VersionOfPart(key), end))
+            if (await cache.LocateAsync(TapeKeys.PartOf(key), end) is { Cartridge.IsKept: true, Place: var place })
+                _places[key] = place;
+            else if (!runs.TryGetValue(key, out var run))
                 await AddAsync(NewParts, key, end);
+            else
+                NewParts.Add(await cache.IsIntactAsync(run.Entry, end) ? run.Entry : throw cache.Index.Runs.Damaged(run));
         }
     }
 
     /// <summary>Whether all its catalogue parts have reached a tape.</summary>
     public ValueTask<bool> ArePartsOnTapeAsync(CancellationToken end) => Parts.Except(WrittenParts.Keys)
         .ToAsyncEnumerable().AllAsync(
-            async (part, token) => await cache.IsSettledAsync(TapeKeys.VersionOfPart(part), token), end);
+            async (part, token) => await cache.IsSettledAsync(TapeKeys.PartOf(part), token), end);
 
     /// <summary>Changes with all that a recovery needs, but not with heartbeats.</summary>
     public string DigestWith(IEnumerable<Cartridge> cartridges) => HashOf(Encoding.UTF8.GetBytes(string.Concat(
@@ -93,8 +104,13 @@ internal sealed class StoreSnapshot(TapeCache cache) : IDisposable
     /// <summary>Makes the member that completes a checkpoint.</summary>
     public BundleEntry Describe(IReadOnlyList<Cartridge> cartridges)
     {
-        byte[] json = JsonSerializer.SerializeToUtf8Bytes(
-            new TapeCheckpoint(Parts, cartridges), TapeJson.Default.TapeCheckpoint);
+        var checkpoint = new TapeCheckpoint([.. Parts.Except(_index?.Runs.Select(run => run.Key) ?? [])], cartridges)
+        {
+            Index = _index,
+            Places = [.. Parts.Select(key => WrittenParts.GetValueOrDefault(key) ?? _places.GetValueOrDefault(key))
+                .OfType<TapePlace>()],
+        };
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(checkpoint, TapeJson.Default.TapeCheckpoint);
         var entry = new BundleEntry(HashOf(json), json.Length, TapeKeys.Unversioned, TapeCheckpoint.Key);
         _offsets[entry] = _copies.Length;
         _copies.Append(json);

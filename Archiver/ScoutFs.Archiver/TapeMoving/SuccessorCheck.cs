@@ -62,9 +62,9 @@ internal sealed class SuccessorCheck(TapePool pool, Cartridge old)
         Dictionary<string, HashSet<Copy>> copies = [];
         await foreach (var place in ListPlacesAsync(end))
         {
-            var member = place.Member;
+            var (entry, file, offset) = place.Member;
             _ = copies.TryAdd(place.Barcode, []);
-            _ = copies[place.Barcode].Add(new(place.Sequence, member.File, member.Offset, member.Entry.Version));
+            _ = copies[place.Barcode].Add(new(place.Sequence, file, offset, entry.Version, entry.Key));
         }
 
         return copies;
@@ -93,7 +93,7 @@ internal sealed class SuccessorCheck(TapePool pool, Cartridge old)
                         _damagedKey = key;
                 }
             }
-            else if (await Cache.LocateAsync(entry.Version, end) is { Cartridge.IsKept: true, Place: var place })
+            else if (await Cache.LocateAsync(entry, end) is { Cartridge.IsKept: true, Place: var place })
             {
                 // CartridgeRepack judges a current version without another copy, which may be that of a failed write.
                 yield return place;
@@ -122,7 +122,7 @@ internal sealed class SuccessorCheck(TapePool pool, Cartridge old)
             if (await Cache.ListEntriesAsync(cartridge.Label, end).FirstOrDefaultAsync(IsOrphanAsync, end) is { } lost)
                 throw NeedsScan(cartridge, lost.Key);
 
-            var indexes = await Cache.Medium.ListNumbersAsync<int>(TapeKeys.IndexesOf(cartridge.Label), end);
+            var indexes = await Cache.ListIndexesAsync(cartridge.Label, end);
             if (cartridge.IsTrusted
                 && Enumerable.Range(1, cartridge.LastFile).Except(indexes).Any(cartridge.HasVerified))
                 throw NeedsScan(cartridge, $"a bundle on {cartridge.Barcode}");
@@ -154,7 +154,7 @@ internal sealed class SuccessorCheck(TapePool pool, Cartridge old)
     }
 
     private async Task<TapePlace> RequirePlaceAsync(BundleEntry entry, CancellationToken end) =>
-        await Cache.LocateAsync(entry.Version, end) is { Cartridge.IsKept: true, Place: var place }
+        await Cache.LocateAsync(entry, end) is { Cartridge.IsKept: true, Place: var place }
             ? place
             : throw Lacks(entry.Key);
 
@@ -185,7 +185,7 @@ internal sealed class SuccessorCheck(TapePool pool, Cartridge old)
             tape.ForgetPosition();
             for (long start = pool.Time.GetTimestamp(); pool.MayContinue(start) && copies.TryPeek(out var copy);)
             {
-                if (await Cache.FindPlaceAsync(copy.Version, end) is not { } place
+                if (await Cache.FindPlaceAsync(new("", 0, copy.Version, copy.Key), end) is not { } place
                     || place.LabelId != cartridge.Label.Id)
                     throw TapePool.Refusal($"A copy has left {barcode} during the check. Repeat the command.");
                 if (!await pool.VerifyAsync(tape, place.Member, end))
@@ -218,5 +218,5 @@ internal sealed class SuccessorCheck(TapePool pool, Cartridge old)
         }, end);
     }
 
-    private readonly record struct Copy(long Sequence, int File, long Offset, string Version);
+    private readonly record struct Copy(long Sequence, int File, long Offset, string Version, string Key);
 }

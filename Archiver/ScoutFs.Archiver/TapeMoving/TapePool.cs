@@ -112,6 +112,12 @@ internal sealed class TapePool(
             return _lastSequence = Math.Max(least, _lastSequence + 1);
     }
 
+    /// <summary>The last checkpoint; null if there is none.</summary>
+    public async Task<CheckpointLink?> FindLastCheckpointAsync(CancellationToken end) =>
+        (await cache.ListCartridgesAsync(end)).MaxBy(one => one.Checkpoint?.Sequence) is { Checkpoint: { } last } holder
+            ? new(holder.Barcode, last.File, last.Sequence)
+            : null;
+
     /// <summary>Changes a record, and makes it durable after all earlier changes.</summary>
     public async Task<Cartridge> UpdateAsync(string barcode, Func<Cartridge, Cartridge> change, CancellationToken end)
     {
@@ -195,6 +201,7 @@ internal sealed class TapePool(
     /// <param name="visit">Gets each file, with null if it is no bundle. It returns false to end the turn.</param>
     /// <param name="betweenTurns">Runs without a drive; may be null.</param>
     /// <param name="end">Cancels the call.</param>
+    /// <param name="firstFile">The file with which it begins.</param>
     /// <param name="isBackground">It gives the drive to any other task after the current file.</param>
     /// <returns>The number of the last file.</returns>
     public async Task<int> WalkAsync(
@@ -203,11 +210,12 @@ internal sealed class TapePool(
         Func<MountedTape, int, Bundle?, Task<bool>> visit,
         Func<Task>? betweenTurns,
         CancellationToken end,
+        int firstFile = 1,
         bool isBackground = false)
     {
         // After a power failure, a tape may have read errors in place of an end.
         const int MaxUnreadable = 10;
-        var (file, lastBundle, isAtEnd) = (1, 0, false);
+        var (file, lastBundle, isAtEnd) = (firstFile, firstFile - 1, false);
         while (true)
         {
             await UseAsync(barcode, activity, TakeTurnAsync, end);
@@ -260,7 +268,7 @@ internal sealed class TapePool(
     /// <summary>Notes that a member is unreadable.</summary>
     public async Task CondemnAsync(TapeLabel label, BundleMember member, CancellationToken end)
     {
-        if (await cache.FindPlaceAsync(member.Entry.Version, end) is not { } place || !place.IsAt(label, member))
+        if (await cache.FindPlaceAsync(member.Entry, end) is not { } place || !place.IsAt(label, member))
             return;
         await cache.WritePlaceAsync(place with { IsBad = true }, end);
         _ = Interlocked.Increment(ref _withdrawals);

@@ -112,7 +112,7 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor)
     private async Task<TapePlace?> FindAsync(BundleEntry entry, CancellationToken end) =>
         await pool.Cache.FindCurrentAsync(entry, end) is null || await pool.Cache.IsCachedAsync(entry, end)
             ? null
-            : (await pool.Cache.LocateAsync(entry.Version, end))?.Place;
+            : (await pool.Cache.LocateAsync(entry, end))?.Place;
 
     private async Task ServeAsync(string barcode, Sweep sweep, CancellationToken end)
     {
@@ -176,7 +176,7 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor)
             {
                 Forget(sweep, member);
             }
-            else if (await RestoreAsync(tape, member, end))
+            else if (await RestoreAsync(tape, place, end))
             {
                 await FinishAsync(sweep, member, end);
             }
@@ -198,13 +198,15 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor)
             throw new TapeException(TapeFault.Medium, "Some data has read errors. The mover tries once more.");
     }
 
-    private async Task<bool> RestoreAsync(MountedTape tape, BundleMember member, CancellationToken end)
+    private async Task<bool> RestoreAsync(MountedTape tape, TapePlace place, CancellationToken end)
     {
         try
         {
-            bool isRestored = await pool.RestoreAsync(tape, member, end);
+            if (place.FileBlock is { } block)
+                await tape.LocateAsync(place.Member, block);
+            bool isRestored = await pool.RestoreAsync(tape, place.Member, end);
             if (isRestored)
-                evictor.Protect(member.Entry);
+                evictor.Protect(place.Member.Entry);
             return isRestored;
         }
         catch (StoreException exception) when (exception.IsFull)

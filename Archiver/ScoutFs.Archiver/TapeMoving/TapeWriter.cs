@@ -1,5 +1,4 @@
 using System;
-using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
@@ -46,7 +45,13 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
     /// <summary>So much is worth a mount.</summary>
     public long BatchBytes => Math.Min(pool.Settings.TurnBytes * pool.Settings.Drives.Count, pool.Settings.CacheBytes / 4);
 
+    /// <summary>Is raised when a flush has ended.</summary>
+    public Signal Flushed { get; } = new();
+
     private TapeCache Cache => pool.Cache;
+
+    /// <summary>Waits for the end of a flush. No other begins until the result is disposed.</summary>
+    public Task<IDisposable> PauseAsync(CancellationToken end) => _writing.HoldAsync(end);
 
     /// <summary>Measures the queue.</summary>
     public async Task MeasureAsync(CancellationToken end) => QueuedBytes = await Cache.ListAsync(TapeKeys.Queue, end)
@@ -91,6 +96,7 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
 
         await MeasureAsync(end);
         _ = pool.Problems.TryRemove(Subject, out _);
+        Flushed.Raise();
         if (isForced && _omission is not null)
             throw new StoreException(_omission);
     }
@@ -113,30 +119,38 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
         if (streams > 1)
             await pool.Lender.RefreshAsync(end);
 
-        // The next turn of each stream is examined while its drive works. A failure ends no turn of another stream.
-        var (last, skipped) = (new List<BundleEntry>(), new ConcurrentBag<string>());
-        var turns = plan.Divide(streams);
-
         // No other host can write the catalogue parts, so they must not tie a long turn to this one.
-        turns = streams > 1 ? turns.Prepend(([], false)) : turns;
-        await Parallel.ForEachAsync(turns.Index(), Concurrency.Of(2 * streams, end), async (turn, _) =>
-        {
-            List<BundleEntry> batch = turn.Index == 0 ? [.. snapshot.NewParts] : [];
-            foreach (var names in turn.Item.Markers.Chunk(WriteTurn.ParallelCount))
-            {
-                var found = await Task.WhenAll(names.Select(marker => Task.Run(() => ExamineAsync(marker, end), end)));
-                foreach (var marker in names.Where((_, index) => found[index] is null))
-                    skipped.Add(marker.Version);
-                batch.AddRange(found.OfType<BundleEntry>());
-            }
+        var (last, skipped) = (new List<BundleEntry>(), new HashSet<string>());
+        var turns = streams > 1 ? plan.Divide(streams).Prepend(([], false)) : plan.Divide(streams);
+        var stuck = await Cache.ListAsync(TapeKeys.Stuck, end).Select(one => one.Version).ToHashSetAsync(null, end);
 
-            if (turn.Item.IsLast && streams == 1)
-                last = batch;
+        // The turns are examined in their order, while the drives work. A failure ends no turn of another stream.
+        await Parallel.ForEachAsync(ExamineTurnsAsync(), Concurrency.Of(2 * streams, end), async (turn, _) =>
+        {
+            if (turn.IsLast && streams == 1)
+                last = turn.Batch;
             else
-                await WriteAsync(snapshot, batch, null, streams, end);
+                await WriteAsync(snapshot, turn.Batch, null, streams, end);
         });
-        _skipped = [.. skipped];
+        _skipped = skipped;
         return await FinishAsync(snapshot, last, isForced, end);
+
+        async IAsyncEnumerable<(List<BundleEntry> Batch, bool IsLast)> ExamineTurnsAsync()
+        {
+            foreach (var (index, (markers, isLast)) in turns.Index())
+            {
+                List<BundleEntry> batch = index == 0 ? [.. snapshot.NewParts] : [];
+                foreach (var names in markers.Chunk(WriteTurn.ParallelCount))
+                {
+                    var found = await Task.WhenAll(names.Select(
+                        marker => Task.Run(() => ExamineAsync(marker, stuck.Contains(marker.Version), end), end)));
+                    skipped.UnionWith(names.Where((_, at) => found[at] is null).Select(marker => marker.Version));
+                    batch.AddRange(found.OfType<BundleEntry>());
+                }
+
+                yield return (batch, isLast);
+            }
+        }
     }
 
     // Writes the last objects and the checkpoint. Returns false if the catalogue has changed too much for that.
@@ -178,21 +192,22 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
     }
 
     // Returns the object of a marker, if it needs to be written and can be.
-    private async Task<BundleEntry?> ExamineAsync(BundleEntry marker, CancellationToken end)
+    private async Task<BundleEntry?> ExamineAsync(BundleEntry marker, bool mayBeStuck, CancellationToken end)
     {
         if ((await Cache.FindCurrentAsync(marker, end) ?? await ResolveOrphanAsync(marker, end)) is not { } entry)
             return null;
 
-        var found = await Cache.LocateAsync(entry.Version, end);
+        var found = await Cache.LocateAsync(entry, end);
         if (found is { Cartridge.IsKept: true, Place: var place })
         {
             // The last mover may have died before it made the place durable.
             await Cache.WritePlaceAsync(place, end);
             await Cache.Medium.FlushAsync(end);
         }
-        else if (await Cache.HasAsync(TapeKeys.BytesOf(entry), end))
+        else if (await Cache.FindCachedLengthAsync(entry, end) is not null)
         {
-            if (await Cache.Medium.ReadTextAsync(TapeKeys.Stuck + TapeKeys.NameOf(entry), end) is not { } reason)
+            if (!mayBeStuck
+                || await Cache.Medium.ReadTextAsync(TapeKeys.Stuck + TapeKeys.NameOf(entry), end) is not { } reason)
                 return entry;
             _omission = reason;
             return null;
@@ -211,19 +226,19 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
     // cache may now have the only copy. Returns it if its pointer could be repaired.
     private async Task<BundleEntry?> ResolveOrphanAsync(BundleEntry marker, CancellationToken end)
     {
-        var published = (await Cache.FindPlaceAsync(marker.Version, end))?.Member.Entry ?? BundleEntry.TryParse(
+        var published = (await Cache.FindPlaceAsync(marker, end))?.Member.Entry ?? BundleEntry.TryParse(
             await Cache.Medium.ReadTextAsync(TapeKeys.Queue + TapeKeys.NameOf(marker), end) ?? "");
         if (published is not null)
             await Cache.RepairPointerAsync(published, end);
 
-        bool wasPublished = await Cache.HasAsync(TapeKeys.Pointers + marker.Key, end)
+        bool wasPublished = published is not null || await Cache.HasAsync(TapeKeys.Pointers + marker.Key, end)
             || await Cache.HasAsync(TapeKeys.PlaceOf(marker.Version), end);
         if (await Cache.FindCurrentAsync(marker, end) is { } entry)
             return entry;
 
         // The pointer of a recent write may be yet to come.
         if (pool.Time.GetUtcNow() - TapeKeys.TimeOf(marker) <= MaxPublishTime
-            && !await Cache.HasAsync(TapeKeys.TombstoneOf(marker.Version), end))
+            && !await Cache.HasTombstoneAsync(marker, end))
             return null;
         if (!wasPublished || await Cache.IsDeadAsync(marker, end))
         {
@@ -329,7 +344,7 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
 
         foreach (var entry in turn.Unreadable.Where(entry => TapeKeys.IsVersioned(entry.Key)))
         {
-            if (await Cache.LocateAsync(entry.Version, end) is { Cartridge.IsTrusted: true })
+            if (await Cache.LocateAsync(entry, end) is { Cartridge.IsTrusted: true })
                 await Cache.DeleteAsync(TapeKeys.BytesOf(entry), end);
             else if (await Cache.HasAsync(TapeKeys.BytesOf(entry), end))
                 await NoteAsync(
@@ -340,7 +355,7 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
         // A cleaning deletes many objects at once, and each would cut a bundle.
         var left = await entries.ToAsyncEnumerable()
             .Where(async (entry, token) => TapeKeys.IsVersioned(entry.Key)
-                ? await ExamineAsync(entry, token) is not null
+                ? await ExamineAsync(entry, mayBeStuck: true, token) is not null
                 : !turn.Unreadable.Contains(entry))
             .ToListAsync(end);
         entries.Clear();

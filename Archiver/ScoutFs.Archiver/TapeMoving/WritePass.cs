@@ -33,7 +33,7 @@ internal sealed class WritePass(WriteOrder order, TapeCounters counters, TimePro
     {
         var cartridge = order.Cartridge;
         await tape.ProveEndAsync(cartridge.Label, cartridge.LastFile, cartridge.Sequence);
-        var progress = new WriteProgress(tape.EndFile, []) { HasPartitions = tape.HasPartitions };
+        var progress = new WriteProgress(tape.EndFile, [], []) { HasPartitions = tape.HasPartitions };
         await Begin(progress);
 
         var bundles = new List<Bundle>();
@@ -41,7 +41,8 @@ internal sealed class WritePass(WriteOrder order, TapeCounters counters, TimePro
         {
             if (time.GetElapsedTime(start) > Turn && ShouldYield())
                 break;
-            bundles.Add(order.LayOut(bundles.Count, progress.FirstFile));
+            progress = progress with { Blocks = [.. progress.Blocks, tape.EndBlock] };
+            bundles.Add(order.LayOut(bundles.Count, progress));
             await BundleWriter.WriteAsync(tape, bundles[^1], Open, bytes => counters.Written.Add(bytes), end);
         }
 

@@ -69,7 +69,10 @@ internal sealed class WriteTurn(
     {
         if (Split(entries.Except(Done).Except(Unreadable)).ToList() is not [_, ..] bundles)
             return;
-        var order = new WriteOrder(cartridge, await pool.NextSequenceAsync(end), digest is not null, bundles);
+        var order = new WriteOrder(cartridge, await pool.NextSequenceAsync(end), digest is not null, bundles)
+        {
+            LastCheckpoint = await pool.FindLastCheckpointAsync(end),
+        };
         (_recording, _recordedCount) = (Task.CompletedTask, 0);
         try
         {
@@ -96,7 +99,7 @@ internal sealed class WriteTurn(
                 {
                     await before;
                     if (progress.Counts[index] > 0)
-                        await RecordAsync(order.LayOut(index, progress.FirstFile), progress.Counts[index], end);
+                        await RecordAsync(order.LayOut(index, progress), progress.Counts[index], end);
                 },
                 CancellationToken.None);
         }
@@ -170,8 +173,8 @@ internal sealed class WriteTurn(
             Concurrency.Of(ParallelCount, end),
             async (member, token) => await pool.Cache.WritePlaceAsync(TapePlace.Of(header, member), token));
         await pool.Cache.Medium.FlushAsync(end);
-        foreach (string part in good.Select(member => member.Entry.Key).Where(TapeKeys.IsPart))
-            snapshot.WrittenParts[part] = true;
+        foreach (var part in good.Where(member => TapeKeys.IsPart(member.Entry.Key)))
+            snapshot.WrittenParts[part.Entry.Key] = TapePlace.Of(header, part);
         if (!isWhole && digest is not null)
             return;
         var written = good.Skip(snapshot.Root.Count).Select(member => member.Entry).ToList();

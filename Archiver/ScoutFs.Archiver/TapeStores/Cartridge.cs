@@ -96,6 +96,16 @@ internal sealed record Cartridge(TapeLabel Label, CartridgeState State, IReadOnl
             : [.. Verified.TakeLast(MaxRanges), [file, file]],
     };
 
+    /// <summary>What it says about the beginning of the cartridge.</summary>
+    public Cartridge Until(PlaceManifest.Coverage part) => this with
+    {
+        LastFile = part.LastFile,
+        Bytes = part.Bytes,
+        Verified = [.. Verified.Where(range => range[0] <= part.LastFile)
+            .Select(range => new[] { range[0], Math.Min(range[1], part.LastFile) })],
+        Checkpoint = Checkpoint?.File <= part.LastFile ? Checkpoint : null,
+    };
+
     /// <summary>Ends the appends to it.</summary>
     public Cartridge Close(CartridgeState state, string? note) =>
         State == CartridgeState.Open ? this with { State = state, Note = note } : this;

@@ -9,4 +9,10 @@ internal sealed record TapeCheckpoint(IReadOnlyList<string> Parts, IReadOnlyList
 {
     /// <summary>Its name in the bundle.</summary>
     public const string Key = "scoutfs-tape/checkpoint.json";
+
+    /// <summary>The cache's index; null if its format permits none.</summary>
+    public PlaceManifest? Index { get; init; }
+
+    /// <summary>Where the parts and the runs of the index are; null in the checkpoint of an earlier release.</summary>
+    public IReadOnlyList<TapePlace>? Places { get; init; }
 }

@@ -45,7 +45,7 @@ internal static class TapeHealth
             bytes += entry.Bytes;
             isOverdue = isOverdue || (TapeKeys.TimeOf(entry) < (isRunning ? due - MaxWriteTime : due)
                 && await cache.FindCurrentAsync(entry, end) is not null
-                    && await cache.LocateAsync(entry.Version, end) is null);
+                    && await cache.LocateAsync(entry, end) is null);
         }
 
         if (!isRunning && await cache.ListAsync(TapeKeys.Requests, end)

@@ -17,6 +17,7 @@ namespace ScoutFs.Archiver.TapeStores;
 [JsonSerializable(typeof(DriveOffer))]
 [JsonSerializable(typeof(FinishedJob))]
 [JsonSerializable(typeof(IReadOnlyList<DriveHealth>))]
+[JsonSerializable(typeof(PlaceManifest))]
 [JsonSerializable(typeof(TapeCheckpoint))]
 [JsonSerializable(typeof(TapeJob))]
 [JsonSerializable(typeof(TapeJobReply))]

@@ -47,6 +47,18 @@ internal static class TapeKeys
     /// <summary>Folder of the <see cref="Cartridge"/> records.</summary>
     public const string Cartridges = "tape/cartridges/";
 
+    /// <summary>Folder of the <see cref="TapePlace"/> records.</summary>
+    public const string Places = "tape/places/";
+
+    /// <summary>Folder of the tombstones.</summary>
+    public const string Tombstones = "tape/tombstones/";
+
+    /// <summary>Folder of the copies of the bundles' indexes.</summary>
+    public const string Indexes = "tape/indexes/";
+
+    /// <summary>Folder of the <see cref="PlaceIndex"/>.</summary>
+    public const string Runs = "tape/runs/";
+
     /// <summary>The health of the drives.</summary>
     public const string Drives = "tape/drives";
 
@@ -62,7 +74,7 @@ internal static class TapeKeys
     /// <summary>Whether it is file data, which leaves the cache. All other objects stay.</summary>
     public static bool IsEvictable(string key) => ObjectKind.Find(key) is { IsMadeCold: true };
 
-    /// <summary>Whether it is a catalogue part.</summary>
+    /// <summary>Whether it is a catalogue part or a <see cref="SortedRun"/>, which go to tape once.</summary>
     public static bool IsPart(string key) =>
         ObjectKind.Find(key)?.Tape == OnTape.Once && ObjectKind.NamesOf(key) is [_];
 
@@ -78,6 +90,13 @@ internal static class TapeKeys
     public static string VersionOfPart(string key) =>
         $"part{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)))}"[..VersionDigits];
 
+    /// <summary>Such a part, without its length and checksum.</summary>
+    public static BundleEntry PartOf(string key) => new("", 0, VersionOfPart(key), key);
+
+    /// <summary>Whether a word is the version of a versioned object.</summary>
+    public static bool IsVersion(string word) =>
+        word is ['0', ..] && word.Length == VersionDigits && word.All(char.IsAsciiHexDigitLower);
+
     /// <summary>When a versioned object was written.</summary>
     public static DateTimeOffset TimeOf(BundleEntry entry) =>
         DateTimeOffset.FromUnixTimeMilliseconds(Convert.ToInt64(entry.Version[..TimeDigits], 16));
@@ -87,9 +106,8 @@ internal static class TapeKeys
 
     /// <summary>Parses a key that ends in such a name; null for a stray file.</summary>
     public static BundleEntry? TryParse(string key) =>
-        ObjectKind.NamesOf(key) is [.., var last] && last.Split('~', 3) is [['0', ..] version, var length, var name]
-        && version.Length == VersionDigits && version.All(char.IsAsciiHexDigitLower)
-        && long.TryParse(length, NumberStyles.None, CultureInfo.InvariantCulture, out long bytes)
+        ObjectKind.NamesOf(key) is [.., var last] && last.Split('~', 3) is [var version, var length, var name]
+        && IsVersion(version) && long.TryParse(length, NumberStyles.None, CultureInfo.InvariantCulture, out long bytes)
         && name.Replace('~', '/') is var own && BundleEntry.IsKey(own)
             ? new BundleEntry("", bytes, version, own)
             : null;
@@ -103,13 +121,13 @@ internal static class TapeKeys
     public static string StoredKeyOf(string key) => key == StoreMark.Key ? Mark : key;
 
     /// <summary>The <see cref="TapePlace"/> of a version.</summary>
-    public static string PlaceOf(string version) => Spread("tape/places/", version);
+    public static string PlaceOf(string version) => Spread(Places, version);
 
     /// <summary>The evidence that a version was deleted or replaced. A missing pointer is none.</summary>
-    public static string TombstoneOf(string version) => Spread("tape/tombstones/", version);
+    public static string TombstoneOf(string version) => Spread(Tombstones, version);
 
     /// <summary>Folder of the copies of a cartridge's indexes.</summary>
-    public static string IndexesOf(TapeLabel label) => $"tape/indexes/{label.Id}/";
+    public static string IndexesOf(TapeLabel label) => $"{Indexes}{label.Id}/";
 
     // One folder for every 4.7 hours of writes.
     private static string Spread(string folder, string version) =>

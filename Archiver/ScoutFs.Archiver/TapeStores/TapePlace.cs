@@ -15,10 +15,13 @@ internal sealed record TapePlace(string Barcode, string LabelId, long Sequence, 
     /// <summary>Only a tape's header vouches for it. A lost cache may have known of damage.</summary>
     public bool IsUnread { get; init; }
 
+    /// <inheritdoc cref="BundleHeader.Block"/>
+    public long? FileBlock { get; init; }
+
     /// <summary>Whether it is a certain member of a cartridge, which can hold one version several times.</summary>
     public bool IsAt(TapeLabel label, BundleMember member) => LabelId == label.Id && Member == member;
 
     /// <summary>The place of a member.</summary>
     public static TapePlace Of(BundleHeader header, BundleMember member) =>
-        new(header.Label.Barcode, header.Label.Id, header.Sequence, member);
+        new(header.Label.Barcode, header.Label.Id, header.Sequence, member) { FileBlock = header.Block };
 }

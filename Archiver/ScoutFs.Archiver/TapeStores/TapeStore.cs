@@ -54,19 +54,22 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
             var entry = await Cache.FindAsync(key, cancellationToken);
             if (entry is null || entry == tried)
             {
-                var lost = entry is null ? null : await Cache.FindPlaceAsync(entry.Version, cancellationToken);
+                var lost = entry is null ? null : await Cache.FindPlaceAsync(entry, cancellationToken);
                 string hint =
                     lost is null ? "" : $" \"scoutfs-archiver tape verify {lost.Barcode}\" may bring it back.";
                 throw new StoreException(
                     $"{key} is neither in {Name} nor readable on its tapes.{hint}", isMissing: true);
             }
 
-            await DropIfDamagedAsync(entry, cancellationToken);
+            // The check would read a large object from the cache a second time.
+            if (!RepeatableRead.IsFirstAttempt || length is null || entry.Bytes <= ContentsPiece.MaxBytes
+                || ContainerKey.TryParse(key) is not null)
+                await DropIfDamagedAsync(entry, cancellationToken);
             var stream = await Attempt.UnlessMissingAsync(
-                () => Inner.OpenAsync(TapeKeys.BytesOf(entry), offset, length, cancellationToken));
+                () => Cache.OpenBytesAsync(entry, offset, length, cancellationToken));
             if (stream is not null)
                 return stream;
-            if (await Cache.LocateAsync(entry.Version, cancellationToken) is { Cartridge: var cartridge })
+            if (await Cache.LocateAsync(entry, cancellationToken) is { Cartridge: var cartridge })
                 throw await ExplainColdAsync(entry, cartridge, cancellationToken);
 
             // It may have been replaced meanwhile.
@@ -97,9 +100,8 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
             yield return found;
         if (!ObjectKind.Below(folder).Any(kind => kind.Tape == OnTape.Versioned))
             yield break;
-        await foreach (var pointer in Inner.ListAsync(TapeKeys.Pointers + folder, cancellationToken))
+        await foreach (string key in Cache.ListKeysAsync(folder, cancellationToken))
         {
-            string key = pointer.Key[TapeKeys.Pointers.Length..];
             if (await FindLengthAsync(key, cancellationToken) is { } bytes)
                 yield return new StoredObject(key, bytes);
         }
@@ -142,7 +144,7 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
             IsCold = TapeKeys.IsEvictable(key),
             IsPending = true,
         };
-        if (await Cache.LocateAsync(entry.Version, cancellationToken) is not var (place, cartridge))
+        if (await Cache.LocateAsync(entry, cancellationToken) is not var (place, cartridge))
             return await Cache.ExistsAsync(entry, cancellationToken) ? cached : null;
         return cached with
         {
@@ -165,10 +167,10 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
     {
         if (await Cache.FindAsync(key, cancellationToken) is not { } entry)
             return [];
-        if (await Cache.LocateAsync(entry.Version, cancellationToken) is { Cartridge: var cartridge })
+        if (await Cache.LocateAsync(entry, cancellationToken) is { Cartridge: var cartridge })
             return [cartridge.Barcode];
         return !await Cache.ExistsAsync(entry, cancellationToken)
-            && await Cache.FindPlaceAsync(entry.Version, cancellationToken) is { } lost
+            && await Cache.FindPlaceAsync(entry, cancellationToken) is { } lost
                 ? [lost.Barcode]
                 : [];
     }
@@ -185,7 +187,8 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
         {
             // If only the mark was lost, the cartridges' records have its ID.
             var known = (await Cache.ListCartridgesAsync(cancellationToken)).Find(one => one.Label.Store.Length > 0);
-            await Cache.WriteMarkAsync(known?.Label.Store ?? $"{UniqueIds.New():n}", cancellationToken);
+            string id = known?.Label.Store ?? $"{UniqueIds.New():n}";
+            await Cache.WriteMarkAsync(id, mayPack: known is null, cancellationToken);
         }
 
         // Recalls need space too. A file that has begun may finish.
@@ -213,7 +216,7 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
     {
         using var held = await _checking.EnterAsync(entry.Version, end);
         if (_checked.ContainsKey(entry.Version) || !await Cache.HasAsync(TapeKeys.BytesOf(entry), end)
-            || await Cache.LocateAsync(entry.Version, end) is not { Cartridge.IsTrusted: true, Place: var place })
+            || await Cache.LocateAsync(entry, end) is not { Cartridge.IsTrusted: true, Place: var place })
             return;
         if (_checked.Count > MaxChecked)
             _checked.Clear();

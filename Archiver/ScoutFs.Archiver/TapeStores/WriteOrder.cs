@@ -11,8 +11,15 @@ namespace ScoutFs.Archiver.TapeStores;
 internal sealed record WriteOrder(
     Cartridge Cartridge, long Sequence, bool IsCheckpoint, IReadOnlyList<IReadOnlyList<BundleEntry>> Bundles)
 {
-    /// <summary>Lays out one of the bundles, given the tape file of the first.</summary>
-    public Bundle LayOut(int index, int firstFile) => Bundle.Of(
-        new(BundleHeader.CurrentFormat, Cartridge.Label, firstFile + index, Sequence, IsCheckpoint, Cartridge.Verified),
-        Bundles[index]);
+    /// <inheritdoc cref="BundleHeader.LastCheckpoint"/>
+    public CheckpointLink? LastCheckpoint { get; init; }
+
+    /// <summary>Lays out one of the bundles that were begun.</summary>
+    public Bundle LayOut(int index, WriteProgress progress)
+    {
+        int file = progress.FirstFile + index;
+        var header = new BundleHeader(
+            BundleHeader.CurrentFormat, Cartridge.Label, file, Sequence, IsCheckpoint, Cartridge.Verified);
+        return Bundle.Of(header with { Block = progress.Blocks[index], LastCheckpoint = LastCheckpoint }, Bundles[index]);
+    }
 }

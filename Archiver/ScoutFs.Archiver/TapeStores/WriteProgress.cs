@@ -5,7 +5,8 @@ namespace ScoutFs.Archiver.TapeStores;
 /// <summary>How far a <see cref="WriteOrder"/> has got since the end of its tape was proven.</summary>
 /// <param name="FirstFile">The tape file of its first bundle.</param>
 /// <param name="Counts">For each bundle that was read back, the number of leading members that are intact.</param>
-internal sealed record WriteProgress(int FirstFile, IReadOnlyList<int> Counts)
+/// <param name="Blocks">For each bundle that was begun, the number of its first block, if the drive reports it.</param>
+internal sealed record WriteProgress(int FirstFile, IReadOnlyList<int> Counts, IReadOnlyList<long?> Blocks)
 {
     /// <summary>The drive has warned that the tape is about to end.</summary>
     public bool IsNearEnd { get; init; }

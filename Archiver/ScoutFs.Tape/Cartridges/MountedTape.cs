@@ -53,11 +53,17 @@ public sealed class MountedTape(TapeDrive drive, MediumState medium, TimeProvide
         ? next.File
         : throw new InvalidOperationException("A tape was about to be written without a proof of its position.");
 
+    /// <summary>The number of the block that a write would make; null if the drive reports none.</summary>
+    public long? EndBlock => _proof?.Position;
+
     /// <summary>Whether another task waits for the drive, so that a writer should end its turn.</summary>
     public Func<bool> ShouldYield { get; internal set; } = static () => false;
 
     /// <summary>The drive refuses to write before the end of the data, or says so.</summary>
     public bool IsAppendOnly => drive.Modes.IsAppendOnly;
+
+    /// <summary>The drive checks a checksum of each block that is written now.</summary>
+    public bool ProtectsBlocks => drive.Modes.ProtectsBlocks;
 
     /// <summary>Gets the file and offset of what cannot be read, before that counts. It throws if another drive
     /// should try first.</summary>
@@ -106,6 +112,51 @@ public sealed class MountedTape(TapeDrive drive, MediumState medium, TimeProvide
         return outcome == ReadOutcome.Block ? _block : default;
     }
 
+    /// <summary>Moves to a member with one command, given its <see cref="BundleHeader.Block"/>.</summary>
+    /// <remarks>Only the member's checksum confirms the position. A second attempt to read counts the files.</remarks>
+    public async Task LocateAsync(BundleMember member, long fileBlock)
+    {
+        var (target, next) = ((member.File, Block: member.Offset / TapeDrive.BlockBytes), _next);
+        if (_buffered == target || (next?.File == target.File && next.Value.Block <= target.Block))
+            return;
+        ForgetPosition();
+        _next = await drive.TryLocateAsync(fileBlock + target.Block) switch
+        {
+            true => target,
+            false => null,
+            null => next,
+        };
+    }
+
+    /// <summary>Seeks to the end, and returns the number of a bundle near it; 0 if it finds none.</summary>
+    public async Task<int> FindLateFileAsync()
+    {
+        const int MaxFiles = 1 << 22;
+        ForgetPosition();
+        try
+        {
+            _ = await drive.SpaceFilesAsync(MaxFiles);
+        }
+        catch (TapeException exception) when (exception.Fault == TapeFault.Medium)
+        {
+            // The tape has stopped where its end should be.
+        }
+
+        try
+        {
+            if (!await drive.SpaceFilesAsync(-2) || !await drive.SpaceFilesAsync(1)
+                || await drive.ReadAsync(_block) != ReadOutcome.Block
+                || BundleHeader.TryParse(_block) is not { } header || header.Label != Label)
+                return 0;
+            (_buffered, _next) = ((header.File, 0), (header.File, 1));
+            return header.File;
+        }
+        catch (TapeException exception) when (exception is { Fault: TapeFault.Medium } or { IsKeyMissing: true })
+        {
+            return 0;
+        }
+    }
+
     /// <summary>Whether the data ends before a file.</summary>
     public async Task<bool> EndsBeforeAsync(int file) => await FetchAsync(file, 0) == ReadOutcome.EndOfData;
 
@@ -118,6 +169,7 @@ public sealed class MountedTape(TapeDrive drive, MediumState medium, TimeProvide
         Require(label);
         RequireWritable(label.Barcode);
         await drive.ForbidOverwriteAsync();
+        await drive.ProtectWritesAsync();
         _buffered = null;
         try
         {
@@ -134,7 +186,8 @@ public sealed class MountedTape(TapeDrive drive, MediumState medium, TimeProvide
     /// <summary>Erases the tape with a new label, and reads that back.</summary>
     /// <param name="label">The label.</param>
     /// <param name="whyNot">Judges <see cref="Content"/> and <see cref="Label"/>, just after they were read.</param>
-    public async Task RelabelAsync(TapeLabel label, Func<string?> whyNot)
+    /// <param name="lastCheckpoint">For its header.</param>
+    public async Task RelabelAsync(TapeLabel label, Func<string?> whyNot, CheckpointLink? lastCheckpoint = null)
     {
         await IdentifyAsync();
         if (whyNot() is { } reason)
@@ -150,7 +203,8 @@ public sealed class MountedTape(TapeDrive drive, MediumState medium, TimeProvide
         if (Content != TapeContent.Blank)
             await drive.AllowOverwriteAsync();
         (Content, Label, IsNearEnd, _proof) = (TapeContent.Unreadable, null, false, (null, time.GetTimestamp()));
-        var bundle = Bundle.Of(new BundleHeader(BundleHeader.CurrentFormat, label, 0, label.Sequence, false, []), []);
+        var header = new BundleHeader(BundleHeader.CurrentFormat, label, 0, label.Sequence, false, []);
+        var bundle = Bundle.Of(header with { LastCheckpoint = lastCheckpoint }, []);
         await BundleWriter.WriteAsync(this, bundle, _ => Task.FromResult(Stream.Null), _ => { }, default);
         await FlushAsync();
         await IdentifyAsync();
@@ -164,6 +218,7 @@ public sealed class MountedTape(TapeDrive drive, MediumState medium, TimeProvide
         ForgetPosition();
         IsNearEnd |= await drive.FlushAsync();
         await drive.Modes.RequireNoKeyAsync();
+        await drive.Modes.EndBlockProtectionAsync();
         _next = next;
     }
 

@@ -15,6 +15,21 @@ internal sealed class DriveModes(CommandChannel channel, string name)
     /// <summary>The drive has confirmed that it writes only at the end of the data.</summary>
     public bool IsAppendOnly { get; private set; }
 
+    /// <summary>Each block that is written must be followed by its CRC32C.</summary>
+    public bool ProtectsBlocks { get; private set; }
+
+    /// <summary>Turns logical block protection on for writes, if the drive has it. Reads do not change.</summary>
+    public async Task BeginBlockProtectionAsync()
+    {
+        const byte Crc32C = 2, OnWrite = 0x80;
+        ProtectsBlocks = await TryChangeAsync(
+                Control, DataProtection, page => (page[4], page[5], page[6]) = (Crc32C, sizeof(uint), OnWrite)) == true
+            && (await SenseAsync(Control, DataProtection)).Page is [_, _, _, _, Crc32C, sizeof(uint), OnWrite, ..];
+    }
+
+    /// <summary>Undoes that, so that other programs can write.</summary>
+    public Task EndBlockProtectionAsync() => ProtectsBlocks ? RemoveBlockProtectionAsync() : Task.CompletedTask;
+
     /// <summary>Selects append-only mode if the drive has it. Returns true if that has moved the tape.</summary>
     /// <param name="rewind">For drives that change the mode only at the beginning of the tape.</param>
     public async Task<bool> SelectAppendOnlyAsync(Func<Task> rewind)
@@ -53,8 +68,7 @@ internal sealed class DriveModes(CommandChannel channel, string name)
             if ((page[2] & Capable) != 0)
                 (page[2], page[3]) = ((byte)(page[2] | Enabled), (byte)(page[3] | Enabled));
         });
-        if (await TryChangeAsync(Control, DataProtection, page => Array.Clear(page, 4, page[4] == 0 ? 0 : 3)) == false)
-            throw Stuck("logical block protection");
+        await RemoveBlockProtectionAsync();
     }
 
     /// <summary>Removes an encryption key that a host has set, and returns whether there was one.</summary>
@@ -81,6 +95,13 @@ internal sealed class DriveModes(CommandChannel channel, string name)
 
     /// <summary>Whether the cartridge has more than one partition.</summary>
     public async Task<bool> HasPartitionsAsync() => (await SenseAsync(Partitions, 0)).Page is [_, _, _, > 0, ..];
+
+    private async Task RemoveBlockProtectionAsync()
+    {
+        if (await TryChangeAsync(Control, DataProtection, page => Array.Clear(page, 4, page[4] == 0 ? 0 : 3)) == false)
+            throw Stuck("logical block protection");
+        ProtectsBlocks = false;
+    }
 
     private async Task<bool> SenseAppendOnlyAsync() =>
         (await SenseAsync(Configuration, Extension)).Page is [_, ..] page && (page[5] & 0xf0) == AppendOnly;

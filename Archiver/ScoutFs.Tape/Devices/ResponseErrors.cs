@@ -38,6 +38,8 @@ internal static class ResponseErrors
             TapeFault.Reset,
             "append-only mode has prevented an overwrite",
             "Check which other program has moved the tape."),
+        { Code: 0x1001 } =>
+            (TapeFault.Reset, "a block has arrived with a wrong checksum", "Check the cable and the adapter."),
         { Key: SenseKey.DataProtect, Code: 0x2702 or 0x2703 } =>
             (TapeFault.Device, "a setting of the drive forbids writes", "Reset the drive."),
         { Key: SenseKey.DataProtect, Code: not ((>= 0x3000 and <= 0x3006) or (>= 0x7400 and <= 0x74ff)) } =>

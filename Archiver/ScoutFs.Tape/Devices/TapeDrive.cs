@@ -1,7 +1,9 @@
 using System;
 using System.Buffers.Binary;
 using System.Collections.Generic;
+using System.Numerics;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Tape.Scsi;
@@ -31,7 +33,9 @@ public sealed class TapeDrive(IScsiDevice device, TimeProvider time)
 
     private readonly CommandChannel _channel = new(device);
     private readonly byte[] _cdb = new byte[6];
+    private byte[]? _protectedBlock;
     private bool _isRewound;
+    private bool _hasRejectedChecksum;
 
     private enum ReserveAction : byte
     {
@@ -268,7 +272,9 @@ public sealed class TapeDrive(IScsiDevice device, TimeProvider time)
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<bool> WriteAsync(ReadOnlyMemory<byte> block)
     {
+        block = Modes.ProtectsBlocks ? AppendChecksum(block.Span) : block;
         var response = await _channel.SendAsync("WRITE", Motion(0x0a, 0, block.Length), TransferTimeout, block);
+        _hasRejectedChecksum |= response.Code == 0x1001;
 
         // With sense data, the drive's own count applies; adapters then report any length.
         if (response.Result.Status == 0)
@@ -291,6 +297,29 @@ public sealed class TapeDrive(IScsiDevice device, TimeProvider time)
         if (response.Key is not (SenseKey.NotReady or SenseKey.MediumError))
             _channel.Require(response);
     });
+
+    /// <summary>Has the drive check the following writes, if it can and the adapter carries the longer blocks.
+    /// </summary>
+    /// <remarks>After one rejection, only the read-back checks this drive: its firmware may expect another checksum.
+    /// </remarks>
+    internal Task ProtectWritesAsync() => device.MaxTransferBytes >= BlockBytes + sizeof(uint) && !_hasRejectedChecksum
+        ? Modes.BeginBlockProtectionAsync()
+        : Modes.EndBlockProtectionAsync();
+
+    /// <summary>Moves to a block. False if the position is unknown now; null if the drive has not moved.</summary>
+    internal async Task<bool?> TryLocateAsync(long block)
+    {
+        byte[] cdb = [0x2b, .. new byte[9]];
+        BinaryPrimitives.WriteUInt32BigEndian(cdb.AsSpan(3), (uint)block);
+        _isRewound = false;
+        var response = await _channel.SendAsync("LOCATE", cdb, SeekTimeout);
+        if (response.IsUnsupported)
+            return null;
+        if (response.IsEndOfData || response.Key is SenseKey.MediumError or SenseKey.BlankCheck)
+            return false;
+        _ = RequireTransfer(response, 1);
+        return true;
+    }
 
     /// <summary>Moves to the beginning of partition 0. REWIND stays in the current partition.</summary>
     internal async Task EnterFirstPartitionAsync() =>
@@ -322,6 +351,16 @@ public sealed class TapeDrive(IScsiDevice device, TimeProvider time)
     {
         if (Modes.IsAppendOnly)
             _ = await _channel.QueryAsync("ALLOW OVERWRITE", [0x82, 0, (byte)what, .. new byte[13]], 0);
+    }
+
+    private ReadOnlyMemory<byte> AppendChecksum(ReadOnlySpan<byte> block)
+    {
+        uint crc = uint.MaxValue;
+        foreach (ulong word in MemoryMarshal.Cast<byte, ulong>(block))
+            crc = BitOperations.Crc32C(crc, word);
+        block.CopyTo(_protectedBlock ??= new byte[BlockBytes + sizeof(uint)]);
+        BinaryPrimitives.WriteUInt32LittleEndian(_protectedBlock.AsSpan(block.Length), ~crc);
+        return _protectedBlock.AsMemory(0, block.Length + sizeof(uint));
     }
 
     private byte[] Motion(byte operation, byte flags, int count)

@@ -20,6 +20,14 @@ public sealed record BundleHeader(
     /// <summary>The format that this program reads and writes.</summary>
     public const int CurrentFormat = 1;
 
+    /// <summary>The number of the file's first block on the tape; null: the drive has reported none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Block { get; init; }
+
+    /// <summary>The last checkpoint of the store before this bundle; null: unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public CheckpointLink? LastCheckpoint { get; init; }
+
     /// <summary>The stored form.</summary>
     public byte[] ToJson() => JsonSerializer.SerializeToUtf8Bytes(this, BundleHeaderJson.Default.BundleHeader);
 

@@ -62,4 +62,10 @@ internal enum Quirks
 
     /// <summary>The element status has descriptors of length 0. No host can use it.</summary>
     GarbledElements = 1 << 20,
+
+    /// <summary>The drive offers CRC32C for logical block protection, as those from LTO-7 on do.</summary>
+    Crc32C = 1 << 21,
+
+    /// <summary>LOCATE reaches only the beginning of the tape.</summary>
+    NoLocate = 1 << 22,
 }

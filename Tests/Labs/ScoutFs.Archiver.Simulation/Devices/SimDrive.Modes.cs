@@ -1,3 +1,6 @@
+using System;
+using System.Linq;
+
 namespace ScoutFs.Archiver.Simulation.Devices;
 
 /// <summary>Mode pages, append-only mode and encryption. The setters act as another program on the mover's host does,
@@ -5,9 +8,16 @@ namespace ScoutFs.Archiver.Simulation.Devices;
 internal sealed partial class SimDrive
 {
     private const int DefaultBlockBytes = 1024;
+    private const byte Crc32C = 2;
+
+    // For the polynomial 1EDC6F41h, with reflected bits.
+    private static readonly uint[] CrcTable = [.. Enumerable.Range(0, 256).Select(value => Enumerable.Range(0, 8)
+        .Aggregate((uint)value, (crc, _) => (crc >> 1) ^ ((crc & 1) * 0x82f63b78)))];
 
     private bool _isBuffered = true;
     private int _fixedBlockBytes = DefaultBlockBytes;
+
+    private (byte Method, byte Length, byte Flags) _protection;
 
     // What ALLOW OVERWRITE has permitted, until the next write.
     private (int? Position, bool Format) _allowed;
@@ -17,10 +27,23 @@ internal sealed partial class SimDrive
     public bool Compresses { get; set; } = true;
 
     /// <summary>Each block must end with its checksum.</summary>
-    public bool HasBlockProtection { get; set; }
+    public bool HasBlockProtection
+    {
+        get => _protection.Method != 0;
+        set => _protection = value ? ((byte)1, (byte)4, (byte)0xc0) : default;
+    }
 
     /// <summary>It encrypts what it writes, and reads both kinds of blocks, until it loses power.</summary>
     public bool HasKey { get; set; }
+
+    // A block that ends with its checksum leaves a constant in the register.
+    private static bool EndsWithCrc32C(ReadOnlySpan<byte> block)
+    {
+        uint crc = uint.MaxValue;
+        foreach (byte next in block)
+            crc = (crc >> 8) ^ CrcTable[(byte)(crc ^ next)];
+        return crc == 0xb798b438;
+    }
 
     private void ResetModes(bool losesPower)
     {
@@ -35,7 +58,7 @@ internal sealed partial class SimDrive
         {
             (0, 0) => [],
             (0x0a, 0xf0) =>
-                [0x4a, 0xf0, 0, 28, .. ScsiTask.BigEndian(HasBlockProtection ? 0x0104c0 : 0, 3), .. new byte[25]],
+                [0x4a, 0xf0, 0, 28, _protection.Method, _protection.Length, _protection.Flags, .. new byte[25]],
             (0x0f, 0) => [0x8f, 14, (byte)(Compresses ? 0xc0 : 0x40), 0x80, .. new byte[12]],
             (0x10, 0) => [0x10, 14, .. new byte[14]],
             (0x10, 1) when !Room.Has(Quirks.NoAppendOnly) =>
@@ -59,8 +82,9 @@ internal sealed partial class SimDrive
         var before = (_isBuffered, _fixedBlockBytes, IsAppendOnly, Compresses, HasBlockProtection);
         switch (list[(4 + list[3])..])
         {
-            case [0x4a, 0xf0, 0, 28, var method, ..] and { Length: 32 }:
-                HasBlockProtection = method != 0;
+            case [0x4a, 0xf0, 0, 28, var method, var length, var when, ..] and { Length: 32 }
+                when method != Crc32C || Room.Has(Quirks.Crc32C):
+                _protection = (method, length, when);
                 break;
             case [0x0f, 14, var flags, ..] and { Length: 16 }:
                 Compresses = flags >= 0x80;

@@ -69,8 +69,15 @@ internal sealed partial class SimDrive
             return Sense.WormOverwrite;
         if (IsAppendOnly && overwritten > 0 && _allowed.Position != Position)
             return Sense.NotAppending;
+        var data = task.DataOut.Span;
         if (isBlock && HasBlockProtection)
-            return Sense.WrongBlockChecksum;
+        {
+            if (_protection.Method != Crc32C || !EndsWithCrc32C(data))
+                return Sense.WrongBlockChecksum;
+            length -= sizeof(uint);
+            data = data[..length];
+        }
+
         _allowed = default;
         (task.WasExecuted, task.OverwrittenCount, _writer) = (true, overwritten, task.Initiator);
         for (int left = length; left > 0; left -= isBlock ? length : 1)
@@ -79,7 +86,7 @@ internal sealed partial class SimDrive
                 return Synchronize() ?? Sense.Overflow with { Residue = left };
             if (Drain(Mechanics.BufferBlocks - 1) is { } failure)
                 return failure;
-            Accept(new TapeObject(task.DataOut.Span, isBlock ? length : 0) { IsEncrypted = isBlock && HasKey });
+            Accept(new TapeObject(data, isBlock ? length : 0) { IsEncrypted = isBlock && HasKey });
         }
 
         task.TransferredBytes = task.DataOut.Length;
@@ -185,6 +192,13 @@ internal sealed partial class SimDrive
 
         Seek(at);
         return stop is null ? null : stop with { Residue = left };
+    }
+
+    private Sense? Locate(ScsiTask task)
+    {
+        task.WasExecuted = true;
+        Seek(Math.Min(task.Field(3, 4), Tape.Objects.Count));
+        return Position < task.Field(3, 4) ? EndOfData : null;
     }
 
     private Sense? Rewind(ScsiTask task)

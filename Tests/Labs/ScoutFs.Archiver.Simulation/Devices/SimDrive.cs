@@ -115,7 +115,8 @@ internal sealed partial class SimDrive : SimUnit
         Operation.Read => CheckReady() ?? Synchronize() ?? Read(task),
         Operation.Space => CheckReady() ?? Synchronize() ?? Space(task),
         Operation.Rewind => CheckReady() ?? Synchronize() ?? Rewind(task),
-        Operation.Locate when task.Field(3, 4) == 0 => CheckReady() ?? Synchronize() ?? Rewind(task),
+        Operation.Locate when task.Field(3, 4) == 0 || !Room.Has(Quirks.NoLocate) =>
+            CheckReady() ?? Synchronize() ?? Locate(task),
         Operation.FormatMedium => CheckReady() ?? Synchronize() ?? Format(task),
         Operation.AllowOverwrite when !Room.Has(Quirks.NoAppendOnly) => CheckReady() ?? Synchronize() ?? Allow(task),
         Operation.SecurityIn => ReportEncryption(task),

@@ -107,8 +107,9 @@ internal sealed class SimStore(string name)
     public bool IsFrozen(SimObject found, DateTimeOffset time) =>
         Tiers.TryGetValue(found.Version, out var last) && (last.Tier == BlobTier.Archive || last.Since > time);
 
-    public bool IsDurable(string key) =>
-        !_durable.ContainsKey(key) && (Assemble is null || !_durable.ContainsKey(Pointers + key));
+    /// <remarks>The file of a pointer is deleted after the run that replaces it is durable.</remarks>
+    public bool IsDurable(string key) => !_durable.ContainsKey(key)
+        && (Assemble is null || !_durable.ContainsKey(Pointers + key) || this[Pointers + key] is null);
 
     /// <summary>Writes an object, or deletes it if it is null.</summary>
     public void Write(string key, SimObject? value)

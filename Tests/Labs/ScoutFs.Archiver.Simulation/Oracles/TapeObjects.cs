@@ -19,11 +19,16 @@ internal sealed class TapeObjects(SimStore cache, TapeGuarantees tapes)
         if (_source == (cache.ChangeCount, members))
             return _objects;
         (_source, _objects) = ((cache.ChangeCount, members), new SimStore(cache.Name));
+        var versions = PackedPointers.Read(cache);
         foreach (var (name, pointer) in cache.List(SimStore.Pointers).Where(entry => !entry.Value.IsUnreadable))
         {
-            if (Encoding.UTF8.GetString(pointer.Bytes).TrimEnd('\n').Split(' ') is not [_, _, var version, var key]
-                || name != SimStore.Pointers + key)
-                continue;
+            if (Encoding.UTF8.GetString(pointer.Bytes).TrimEnd('\n').Split(' ') is [_, _, var version, var key]
+                && name == SimStore.Pointers + key)
+                versions[key] = version;
+        }
+
+        foreach (var (key, version) in versions)
+        {
             _objects.Replace(
                 key,
                 members.FirstOrDefault(member => member.Version == version)?.Object

@@ -81,7 +81,7 @@ internal sealed partial class TapeAdministrator(World world)
         var stores = world.Site.Stores.Where((_, at) => layout.Stores[at] == 'T').ToList();
         while (Room.Drives.Count < stores.Count * layout.DriveCount)
             Room.Drives.Add(new SimDrive(Room, $"/simulated/drive{Room.Drives.Count}"));
-        Room.Changer = layout.HasChanger ? new SimChanger(Room, slotCount: 24) : null;
+        Room.Changer = layout.HasChanger ? new SimChanger(Room, layout.SlotCount) : null;
         foreach (var (store, drives) in stores.Zip(Room.Drives.Chunk(layout.DriveCount)))
         {
             // Without serial numbers, the configuration must have the library's order.
@@ -91,6 +91,7 @@ internal sealed partial class TapeAdministrator(World world)
                 BundleBytes = layout.BundleBytes,
                 TurnBytes = layout.TurnBytes,
                 StreamBytes = layout.StreamBytes,
+                PackCount = layout.PackCount,
                 CacheBytes = layout.CacheBytes,
                 Delay = layout.Delay,
             };

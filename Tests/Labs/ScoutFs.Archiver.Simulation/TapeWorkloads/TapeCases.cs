@@ -24,6 +24,7 @@ internal sealed class TapeCases(TapeAdministrator admin) : TapeHistory(admin)
             .. DefectCases.List(),
             .. WriterCases.List(),
             .. ServiceCases.List(),
+            .. IndexCases.List(every),
             Planted("append-at-start", TapeGuarantees.Overwrite, one => one.PlantAppendAsync(_ => 0)),
             Planted("append-one-early", TapeGuarantees.Overwrite, one => one.PlantAppendAsync(end => end - 1)),
             Planted("no-read-back", TapeGuarantees.EarlyRelease, one => one.PlantUnreadAsync()),

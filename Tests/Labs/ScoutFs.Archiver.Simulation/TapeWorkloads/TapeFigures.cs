@@ -35,6 +35,8 @@ internal sealed class TapeFigures(TapeAdministrator admin, Action<string> print)
             Case("small/stream", one => one.StreamAsync(16 << 20, divisor: 32)),
             Case("small/recall", one => one.RecallAsync(40, wrapCount: 1, maxShare: 0.3)),
             Case("small/calls", one => one.CountCallsAsync(1000)),
+            Scale("small/recovery", one => one.RecoverAsync(30, 40)),
+            Scale("full/recovery", one => one.RecoverAsync(1000, 20)),
             Case("full/stream-containers", one => one.StreamAsync(16 << 20, divisor: 1)),
             Case("full/stream-objects", one => one.StreamAsync(1 << 20, divisor: 1)),
             Case("full/sustained", one => one.SustainAsync(1, 1, minShare: 0.45)),
@@ -45,7 +47,11 @@ internal sealed class TapeFigures(TapeAdministrator admin, Action<string> print)
         ];
 
         TapeCase Case(string name, Func<TapeFigures, Task> run) =>
-            new(name, admin => run(new(admin, text => output.WriteLine($"{name} (simulated): {text}"))));
+            new(name, admin => run(new(admin, PrinterOf(name))));
+
+        TapeCase Scale(string name, Func<ScaleFigures, Task> run) => new(name, admin => run(new(admin, PrinterOf(name))));
+
+        Action<string> PrinterOf(string name) => text => output.WriteLine($"{name} (simulated): {text}");
     }
 
     private async Task<Invocation> RunAsync(string line)

@@ -125,13 +125,15 @@ internal abstract class TapeHistory(TapeAdministrator admin)
     }
 
     // A repair replaces an object through the store's interface.
-    protected Task RewriteAsync(string key, byte[] bytes)
+    protected Task RewriteAsync(string key, byte[] bytes, bool deletesFirst = false)
     {
         var repair = new Invocation(World, Admin.Node, 0, ["verify"]);
         repair.Job.Start(async end =>
         {
             UniqueIds.Source.Value = World.Choices.NextGuid;
             using var store = repair.OpenStore(repair.Settings.Store);
+            if (deletesFirst)
+                await store.DeleteAsync(key, end);
             await using var writer = store.Create(key, bytes.Length);
             await writer.WriteAsync(bytes, end);
             await writer.CompleteAsync(end);

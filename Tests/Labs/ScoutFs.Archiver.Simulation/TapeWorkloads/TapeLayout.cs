@@ -30,6 +30,10 @@ internal sealed record TapeLayout
 
     public long StreamBytes { get; init; } = 16 << 20;
 
+    public int PackCount { get; init; } = 1000;
+
+    public int SlotCount { get; init; } = 24;
+
     public long CacheBytes { get; init; } = 1L << 40;
 
     public TimeSpan Delay { get; init; } = TimeSpan.FromSeconds(5);

@@ -73,6 +73,7 @@ internal sealed class TapeRun(World world)
             Length = (Choices.Percent(50) ? 1000 : 9 + Choices.Below(20), Choices.Pick(2, 3, 10)),
             BundleBytes = Choices.Pick(10_000, 300_000, 8L << 30),
             StreamBytes = Choices.Pick(1, 1, 16 << 20),
+            PackCount = Choices.Pick(1, 1, 4, 1000),
             CacheBytes = Choices.Pick(1L << 20, 1L << 40),
         };
         var node = _admin.Node with { KeepDays = Choices.Pick(0, 0, 1), NeedsAllCopies = Choices.Percent(70) };

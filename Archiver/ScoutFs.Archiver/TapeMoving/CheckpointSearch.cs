@@ -1,0 +1,107 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Text;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.TapeStores;
+using ScoutFs.Tape.Cartridges;
+using ScoutFs.Tape.Format;
+
+namespace ScoutFs.Archiver.TapeMoving;
+
+/// <summary>Finds the last checkpoint of a store whose cache is lost, with all drives and few mounts. For one use.
+/// </summary>
+/// <remarks>Each header, even that of a label, names the last checkpoint before it. The successor of a checkpoint goes
+/// to a cartridge that the checkpoint does not list as full. So a checkpoint is the last if the ends of all those
+/// cartridges name no later one.</remarks>
+internal sealed class CheckpointSearch(TapePool pool)
+{
+    private readonly Lock _lock = new();
+    private readonly HashSet<string> _examined = [];
+    private readonly HashSet<CheckpointLink> _followed = [];
+
+    // All guarded by _lock. The IDs of the stores that have this one's name.
+    private readonly HashSet<string> _stores = [];
+    private CheckpointLink? _newest;
+    private (BundleHeader Header, TapeCheckpoint Checkpoint)? _best;
+
+    private long BestSequence => _best?.Header.Sequence ?? 0;
+
+    /// <summary>Returns it with its header; null if the cartridges do not show for certain which one it is.</summary>
+    public async Task<(BundleHeader Header, TapeCheckpoint Checkpoint)?> RunAsync(
+        IEnumerable<string> present, CancellationToken end)
+    {
+        var all = present.OrderDescending(StringComparer.Ordinal).ToList();
+        while (_stores.Count < 2 && ChooseRound(all) is [_, ..] round)
+        {
+            // The scan that follows reports a cartridge that fails.
+            await Task.WhenAll(round.Select(visit => Task.Run(
+                () => Attempt.CatchAsync(() => pool.Library.UseAsync(visit.Barcode, "searching", visit.Work, end),
+                    TapePool.IsFailure),
+                end)));
+        }
+
+        return _stores.Count == 1 && !(_newest?.Sequence > BestSequence) ? _best : null;
+
+        List<(string Barcode, Func<MountedTape, Task> Work)> ChooseRound(List<string> barcodes)
+        {
+            if (_newest is { } link && link.Sequence > BestSequence && barcodes.Contains(link.Barcode)
+                && _followed.Add(link))
+                return [(link.Barcode, tape => VisitAsync(tape, link.File, end))];
+
+            // Before the links existed, a checkpoint had no index either.
+            var states = _best?.Checkpoint is { Index: not null } known && !(_newest?.Sequence > BestSequence)
+                ? known.Cartridges.ToDictionary(one => one.Barcode, one => (CartridgeState?)one.State)
+                : [];
+            var chosen = barcodes.Except(_examined).Where(one => states.GetValueOrDefault(one) != CartridgeState.Full)
+                .OrderBy(one => (!pool.Library.IsLoaded(one), states.GetValueOrDefault(one) != CartridgeState.Open))
+                .Take(Math.Max(1, pool.Library.LocalCount)).ToList();
+            _examined.UnionWith(chosen);
+            return chosen.ConvertAll(one => (one, (Func<MountedTape, Task>)(tape => ExamineAsync(tape, end))));
+        }
+    }
+
+    private async Task ExamineAsync(MountedTape tape, CancellationToken end)
+    {
+        if (tape.Label is not { IsOfTest: false } label || label.StoreName != pool.Name)
+            return;
+        lock (_lock)
+            _ = _stores.Add(label.Store);
+        int first = await tape.FindLateFileAsync();
+        for (int file = first; await VisitAsync(tape, file, end); file++)
+            end.ThrowIfCancellationRequested();
+    }
+
+    // Returns whether the file is a bundle.
+    private async Task<bool> VisitAsync(MountedTape tape, int file, CancellationToken end)
+    {
+        if (tape.Label?.StoreName != pool.Name || (await tape.ReadIndexAsync(file, end)).Bundle is not { } bundle)
+            return false;
+        var header = bundle.Header;
+        lock (_lock)
+        {
+            _newest = header.LastCheckpoint?.Sequence > (_newest?.Sequence ?? 0) ? header.LastCheckpoint : _newest;
+            if (!header.Checkpoint || header.Sequence <= BestSequence)
+                return true;
+        }
+
+        // It is the last member, so a torn bundle lacks it.
+        using var text = new MemoryStream();
+        if (bundle.Members is [.., { Entry.Key: TapeCheckpoint.Key } member]
+            && await tape.TwiceAsync((file, member.Offset), () =>
+            {
+                text.SetLength(0);
+                return tape.CopyAsync(member, bytes => text.WriteAsync(bytes, end), end);
+            })
+            && StoreCalls.TryParse(Encoding.UTF8.GetString(text.ToArray()), TapeJson.Default.TapeCheckpoint) is { } found)
+        {
+            lock (_lock)
+                _best = header.Sequence > BestSequence ? (header, found) : _best;
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,106 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Linq;
+using System.Runtime.CompilerServices;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Stores;
+
+namespace ScoutFs.Archiver.TapeStores;
+
+/// <summary>The records that the mover has packed into sorted runs, for any node. Thread-safe.</summary>
+/// <remarks>A record begins as a file of its own, which takes precedence. The mover deletes that only after it has
+/// published a manifest whose runs have the record. So a reader that misses the file, and then finds the manifest
+/// unchanged, has the right answer.</remarks>
+internal sealed class PlaceIndex(IObjectStore medium)
+{
+    /// <summary>The keys of runs end in this. The other objects in their folder are manifests.</summary>
+    public const string RunEnding = ".run";
+
+    private volatile PlaceManifest _known = PlaceManifest.None;
+
+    /// <summary>Reads the runs.</summary>
+    public RunReader Runs { get; } = new(medium);
+
+    /// <summary>The number in the name of a manifest; 0 for another name.</summary>
+    public static long NumberOf(string name) =>
+        long.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number : 0;
+
+    /// <summary>Reads the current manifest.</summary>
+    public async Task<PlaceManifest> ReadManifestAsync(CancellationToken end)
+    {
+        for (long tried = -1; ;)
+        {
+            var (known, names) = (_known, await medium.ListNamesAsync(TapeKeys.Runs, end));
+            long number = names.Select(NumberOf).DefaultIfEmpty().Max();
+            if (number == 0 && !names.Exists(name => name.EndsWith(RunEnding, StringComparison.Ordinal)))
+                return _known = PlaceManifest.None;
+            if (number > 0 && number == known.Number)
+                return known;
+            var found = await medium.TryReadJsonAsync($"{TapeKeys.Runs}{number}", TapeJson.Default.PlaceManifest, end);
+            if (found?.Number == number)
+                return _known = found;
+
+            // The mover may have replaced it just now.
+            tried = number != tried ? number : throw new StoreException(
+                $"The manifest in {TapeKeys.Runs} of {medium.Name} is missing or damaged. Stop all archivers, provide "
+                + "an empty cache, and run \"scoutfs-archiver tape recover\".");
+        }
+    }
+
+    /// <summary>Runs a lookup until the manifest that it has used is still current after it.</summary>
+    public async Task<T> ReadAsync<T>(Func<PlaceManifest, Task<T>> lookUp, CancellationToken end)
+    {
+        for (var manifest = _known; ;)
+        {
+            var lookup = lookUp(manifest);
+            _ = await Attempt.OnStoreAsync(() => lookup);
+            var current = await ReadManifestAsync(end);
+            if (current.Number == manifest.Number)
+                return await lookup;
+            manifest = current;
+        }
+    }
+
+    /// <summary>The newest record of a key; null if no run has one.</summary>
+    public async Task<(byte[] Value, SortedRun Run)?> FindAsync(
+        PlaceManifest manifest, string key, CancellationToken end)
+    {
+        foreach (var run in manifest.Runs)
+        {
+            if (await Runs.FindAsync(run, key, end) is { } value)
+                return (value, run);
+        }
+
+        return null;
+    }
+
+    /// <summary>The same for the key of a versioned object.</summary>
+    public async Task<PackedKey?> FindKeyAsync(PlaceManifest manifest, string key, CancellationToken end) =>
+        await FindAsync(manifest, key, end) is var (value, run) ? PackedKey.Parse(value, run) : null;
+
+    /// <summary>The records whose keys have a prefix, ascending. It has all that were packed before the call.</summary>
+    public async IAsyncEnumerable<(RunRecord Record, SortedRun Run)> ListAsync(
+        string prefix, [EnumeratorCancellation] CancellationToken end)
+    {
+        for (var (manifest, from) = (await ReadManifestAsync(end), prefix); ;)
+        {
+            await using var cursor = Runs.ScanAsync(manifest.Runs, from, end).GetAsyncEnumerator(end);
+            var step = cursor.MoveNextAsync().AsTask();
+            for (; await Attempt.OnStoreAsync(() => step) is null; step = cursor.MoveNextAsync().AsTask())
+            {
+                if (!await step || !cursor.Current.Record.Key.StartsWith(prefix, StringComparison.Ordinal))
+                    yield break;
+                from = cursor.Current.Record.Key + '\0';
+                yield return cursor.Current;
+            }
+
+            // A merge may have replaced a run.
+            var current = await ReadManifestAsync(end);
+            if (current.Number == manifest.Number)
+                _ = await step;
+            manifest = current;
+        }
+    }
+}

@@ -1,0 +1,304 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using System.Text;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Platform.Threading;
+using ScoutFs.Tape.Format;
+
+namespace ScoutFs.Archiver.TapeStores;
+
+/// <summary>The records of each object, which are files of their own until they are in the <see cref="Index"/>.
+/// </summary>
+/// <remarks>A pointer in a file overrules a tombstone, and a tombstone overrules a packed pointer. A tombstone names
+/// the successor of its version, because the mover may delete a pointer's file just after a writer has replaced it.
+/// </remarks>
+internal sealed partial class TapeCache
+{
+    // Damaged tombstones could form a cycle.
+    private const int MaxSuccessors = 1000;
+
+    private static readonly string NoChecksum = new('0', 64);
+
+    // Keeps the deletion of a packed place apart from a change of that place.
+    private readonly KeyedLock<string> _placing = new();
+
+    /// <summary>The packed records.</summary>
+    public PlaceIndex Index { get; } = new(medium);
+
+    /// <summary>The value of the record for the copy of a bundle's index. The places have the checksums.</summary>
+    public static byte[] PackIndex(string text) => Encoding.UTF8.GetBytes(string.Concat(
+        ParseIndex(text).Select(entry => (entry with { Sha256 = "" }).ToLine())));
+
+    /// <summary>The current version of a key; null if its pointer is absent or damaged.</summary>
+    public async Task<BundleEntry?> FindAsync(string key, CancellationToken end) =>
+        (await ResolveAsync(key, end)).Current;
+
+    /// <summary>The same for only the pointer that is a file.</summary>
+    public async Task<BundleEntry?> FindLooseAsync(string key, CancellationToken end) =>
+        BundleEntry.TryParse(await medium.ReadTextAsync(TapeKeys.Pointers + key, end) ?? "") is { } entry
+        && entry.Key == key ? entry : null;
+
+    /// <summary>A version with its checksum; null unless it is the current one.</summary>
+    public async Task<BundleEntry?> FindCurrentAsync(BundleEntry entry, CancellationToken end) =>
+        await FindAsync(entry.Key, end) is { } current && current.Version == entry.Version ? current : null;
+
+    /// <summary>The keys in a folder that may have a current version, each once.</summary>
+    public async IAsyncEnumerable<string> ListKeysAsync(string folder, [EnumeratorCancellation] CancellationToken end)
+    {
+        using var listed = new ScratchSort<string>(
+            StringComparer.Ordinal, (writer, key) => writer.Write(key), reader => reader.ReadString());
+        await foreach (var pointer in medium.ListAsync(TapeKeys.Pointers + folder, end))
+        {
+            string key = pointer.Key[TapeKeys.Pointers.Length..];
+            listed.Add(key, 2 * key.Length);
+            yield return key;
+        }
+
+        using var loose = listed.Read().GetEnumerator();
+        bool hasLoose = loose.MoveNext();
+        await foreach (var ((key, value), run) in Index.ListAsync(folder, end))
+        {
+            while (hasLoose && string.CompareOrdinal(loose.Current, key) < 0)
+                hasLoose = loose.MoveNext();
+            if (!(hasLoose && loose.Current == key) && TapeKeys.IsVersioned(key)
+                && PackedKey.Parse(value, run).Current is not null)
+                yield return key;
+        }
+    }
+
+    /// <summary>Whether there is evidence that a versioned object is no longer needed.</summary>
+    public async Task<bool> IsDeadAsync(BundleEntry entry, CancellationToken end) =>
+        await FindAsync(entry.Key, end) is { } current
+            ? current.Version != entry.Version
+            : await HasTombstoneAsync(entry, end);
+
+    /// <summary>Whether a version has a tombstone.</summary>
+    public async Task<bool> HasTombstoneAsync(BundleEntry entry, CancellationToken end) =>
+        await HasAsync(TapeKeys.TombstoneOf(entry.Version), end) || await FindPackedAsync(entry, end) is { IsDead: true };
+
+    /// <summary>Makes a version the current one. It returns false if the key is taken and may not be replaced.
+    /// The version that it replaces is deleted, unless <paramref name="keepsOld"/> is set.</summary>
+    public async Task<bool> PointAsync(BundleEntry entry, bool mayReplace, CancellationToken end, bool keepsOld = false)
+    {
+        string key = TapeKeys.Pointers + entry.Key;
+        var (old, deleted) = await ResolveAsync(entry.Key, end);
+        if (old is null || old == entry)
+        {
+            if (deleted is not null && deleted.Version != entry.Version)
+                await BuryAsync(deleted, end, entry);
+            if (await WriteAsync(key, entry.ToLine(), end, mayReplace: false))
+                return true;
+            old = await FindAsync(entry.Key, end);
+        }
+
+        // A lost object does not hold its key.
+        if (!mayReplace && old is not null && await ExistsAsync(old, end))
+            return false;
+        old = keepsOld || old?.Version == entry.Version ? null : old;
+        if (old is not null)
+            await BuryAsync(old, end, entry);
+        _ = await WriteAsync(key, entry.ToLine(), end);
+        if (old is not null)
+            await DropAsync(old, end);
+        return true;
+    }
+
+    /// <summary>Replaces a missing or damaged pointer, given a published version, unless that was deleted.
+    /// </summary>
+    public async Task RepairPointerAsync(BundleEntry entry, CancellationToken end)
+    {
+        if (await FindAsync(entry.Key, end) is null && !await IsDeadAsync(entry, end))
+            _ = await PointAsync(entry, mayReplace: false, end);
+    }
+
+    /// <summary>Writes the tombstone of a version: its line, and that of the version which replaces it.</summary>
+    public Task BuryAsync(BundleEntry entry, CancellationToken end, BundleEntry? successor = null) =>
+        WriteAsync(TapeKeys.TombstoneOf(entry.Version), entry.ToLine() + successor?.ToLine(), end);
+
+    /// <summary>Removes the bytes and markers of a version that no pointer names.</summary>
+    public async Task DropAsync(BundleEntry entry, CancellationToken end)
+    {
+        await medium.FlushAsync(end);
+        await DeleteAsync(TapeKeys.BytesOf(entry), end);
+        await DequeueAsync(entry, end);
+    }
+
+    /// <summary>The length of the bytes that the cache has of a version; null: it has none.</summary>
+    public async Task<long?> FindCachedLengthAsync(BundleEntry entry, CancellationToken end) =>
+        await medium.FindLengthAsync(TapeKeys.BytesOf(entry), end) ?? (await FindPackedBytesAsync(entry, end))?.Length;
+
+    /// <summary>Whether the cache has the bytes of a version.</summary>
+    public async Task<bool> IsCachedAsync(BundleEntry entry, CancellationToken end) =>
+        await FindCachedLengthAsync(entry, end) == entry.Bytes;
+
+    /// <summary>Whether those bytes have their checksum.</summary>
+    public Task<bool> IsIntactAsync(BundleEntry entry, CancellationToken end) => Attempt.OrDefaultAsync(
+        async () =>
+        {
+            byte[]? hash =
+                await Attempt.UnlessMissingAsync(() => medium.ReadHashedAsync(TapeKeys.BytesOf(entry), null, end))
+                ?? (await FindPackedBytesAsync(entry, end) is { } packed ? SHA256.HashData(packed) : null);
+            return hash is not null && Convert.ToHexStringLower(hash) == entry.Sha256;
+        },
+        exception => exception is StoreException { IsLoss: true });
+
+    /// <summary>Opens them as <see cref="IObjectStore.OpenAsync"/> does.</summary>
+    public async Task<Stream> OpenBytesAsync(BundleEntry entry, long offset, long? length, CancellationToken end)
+    {
+        try
+        {
+            return await medium.OpenAsync(TapeKeys.BytesOf(entry), offset, length, end);
+        }
+        catch (StoreException exception) when (exception.IsMissing)
+        {
+            if (await FindPackedBytesAsync(entry, end) is not { } bytes)
+                throw;
+            int start = (int)Math.Min(offset, bytes.Length);
+            return new MemoryStream(bytes, start, (int)Math.Min(length ?? int.MaxValue, bytes.Length - start), false);
+        }
+    }
+
+    /// <summary>Opens them for a bundle. The stream ends early where a read fails.</summary>
+    public async Task<Stream> OpenAsync(BundleEntry entry, Action<StoreException> fail, CancellationToken end)
+    {
+        var stream = await Attempt.OrDefaultAsync(() => OpenBytesAsync(entry, 0, null, end), NoteFailure) ?? Stream.Null;
+        return ReadOnlyStream.Of(stream, (buffer, token) =>
+            new(Attempt.OrDefaultAsync(() => stream.ReadAsync(buffer, token).AsTask(), NoteFailure)));
+
+        bool NoteFailure(Exception exception)
+        {
+            if (exception is StoreException cause)
+                fail(cause);
+            return exception is StoreException;
+        }
+    }
+
+    /// <summary>Whether a version is in the cache or on tape. An eviction cannot hide it from this order.</summary>
+    public async Task<bool> ExistsAsync(BundleEntry entry, CancellationToken end) =>
+        await IsCachedAsync(entry, end) || await LocateAsync(entry, end) is not null;
+
+    /// <summary>The last recorded place of a version.</summary>
+    public async Task<TapePlace?> FindPlaceAsync(BundleEntry entry, CancellationToken end) =>
+        await FindLoosePlaceAsync(entry.Version, end) ?? (await FindPackedAsync(entry, end))?.Place;
+
+    /// <summary>The same for only the place that is a file.</summary>
+    public Task<TapePlace?> FindLoosePlaceAsync(string version, CancellationToken end) =>
+        medium.TryReadJsonAsync(TapeKeys.PlaceOf(version), TapeJson.Default.TapePlace, end);
+
+    /// <summary>Records one.</summary>
+    public async Task WritePlaceAsync(TapePlace place, CancellationToken end)
+    {
+        using var held = await _placing.EnterAsync(place.Member.Entry.Version, end);
+        await WriteAsync(TapeKeys.PlaceOf(place.Member.Entry.Version), place, TapeJson.Default.TapePlace, end);
+    }
+
+    /// <summary>Deletes the file of a place that was packed, unless the place has changed since.</summary>
+    public async Task DeletePlaceAsync(TapePlace packed, CancellationToken end)
+    {
+        string version = packed.Member.Entry.Version;
+        using var held = await _placing.EnterAsync(version, end);
+        if (await FindLoosePlaceAsync(version, end) == packed)
+            await DeleteAsync(TapeKeys.PlaceOf(version), end);
+    }
+
+    /// <summary>The place of a version, unless it is known to be lost.</summary>
+    public async Task<(TapePlace Place, Cartridge Cartridge)?> LocateAsync(BundleEntry entry, CancellationToken end)
+    {
+        if (await FindPlaceAsync(entry, end) is not { IsBad: false } place)
+            return null;
+        var cartridge = await FindCartridgeAsync(place.Barcode, end) ?? Cartridge.Unknown(place.Barcode);
+        return cartridge.State != CartridgeState.Lost
+            && (cartridge.Label.Id is "" || cartridge.Label.Id == place.LabelId)
+            ? (place, cartridge)
+            : null;
+    }
+
+    /// <summary>Whether a version is on a cartridge that is kept. Only then may it leave the cache.</summary>
+    public async Task<bool> IsSettledAsync(BundleEntry entry, CancellationToken end) =>
+        await LocateAsync(entry, end) is { Cartridge.IsKept: true };
+
+    /// <summary>Keeps a copy of a bundle's index.</summary>
+    public Task WriteIndexAsync(Bundle bundle, CancellationToken end) =>
+        WriteAsync($"{TapeKeys.IndexesOf(bundle.Header.Label)}{bundle.Header.File}", bundle.Index, end);
+
+    /// <summary>Reads that copy, without the unversioned objects and with unreliable checksums; null if there is none.
+    /// </summary>
+    public async Task<List<BundleEntry>?> FindIndexAsync(TapeLabel label, int file, CancellationToken end)
+    {
+        string key = $"{TapeKeys.IndexesOf(label)}{file}";
+        return await medium.ReadTextAsync(key, end) is { } text ? ParseIndex(text)
+            : await Index.ReadAsync(manifest => Index.FindAsync(manifest, key, end), end) is var (value, _)
+                ? ParseIndex(Encoding.UTF8.GetString(value), NoChecksum)
+                : null;
+    }
+
+    /// <summary>The tape files of a cartridge that have such a copy.</summary>
+    public async Task<List<int>> ListIndexesAsync(TapeLabel label, CancellationToken end)
+    {
+        string folder = TapeKeys.IndexesOf(label);
+        var loose = await medium.ListNumbersAsync<int>(folder, end);
+        return [.. loose.Union(await Index.ListAsync(folder, end)
+            .Select(found => (int)PlaceIndex.NumberOf(found.Record.Key[folder.Length..])).ToListAsync(end)).Order()];
+    }
+
+    /// <summary>Those objects of such a copy whose place is in that file.</summary>
+    public async Task<List<BundleMember>?> FindMembersAsync(TapeLabel label, int file, CancellationToken end) =>
+        await FindIndexAsync(label, file, end) is not { } entries ? null : await entries.ToAsyncEnumerable()
+            .Select(async (entry, token) => await FindPlaceAsync(entry, token))
+            .Where(place => place?.LabelId == label.Id && place.Member.File == file)
+            .Select(place => place!.Member).ToListAsync(end);
+
+    /// <summary>The entries of all such copies of a cartridge.</summary>
+    public async IAsyncEnumerable<BundleEntry> ListEntriesAsync(
+        TapeLabel label, [EnumeratorCancellation] CancellationToken end)
+    {
+        foreach (int file in await ListIndexesAsync(label, end))
+        {
+            foreach (var entry in await FindIndexAsync(label, file, end) ?? [])
+                yield return entry;
+        }
+    }
+
+    private static List<BundleEntry> ParseIndex(string text, string checksum = "") =>
+    [
+        .. text.Split('\n').Select(line => BundleEntry.TryParse(checksum + line)).OfType<BundleEntry>()
+            .Where(entry => entry.Version != TapeKeys.Unversioned),
+    ];
+
+    // Deleted is the version with which the successors of a packed pointer end, if that has a tombstone.
+    private async Task<(BundleEntry? Current, BundleEntry? Deleted)> ResolveAsync(string key, CancellationToken end)
+    {
+        return await FindLooseAsync(key, end) is { } loose ? (loose, null) : await Index.ReadAsync(FollowAsync, end);
+
+        async Task<(BundleEntry?, BundleEntry?)> FollowAsync(PlaceManifest manifest)
+        {
+            var entry = (await Index.FindKeyAsync(manifest, key, end))?.Current;
+            for (int count = 0; entry is not null && count < MaxSuccessors; count++)
+            {
+                if (await medium.ReadTextAsync(TapeKeys.TombstoneOf(entry.Version), end) is not { } tombstone)
+                    return (entry, null);
+                if (tombstone.Split('\n') is not [_, var line, _] || BundleEntry.TryParse(line) is not { } successor
+                    || successor.Key != key)
+                    break;
+                entry = successor;
+            }
+
+            return (null, entry);
+        }
+    }
+
+    private async Task<PackedKey.Write?> FindPackedAsync(BundleEntry entry, CancellationToken end) =>
+        TapeKeys.IsVersioned(entry.Key)
+            ? (await Index.ReadAsync(manifest => Index.FindKeyAsync(manifest, entry.Key, end), end))?.Find(entry.Version)
+            : null;
+
+    private async Task<byte[]?> FindPackedBytesAsync(BundleEntry entry, CancellationToken end) =>
+        TapeKeys.IsEvictable(entry.Key) ? null : (await FindPackedAsync(entry, end))?.Data;
+}

@@ -1,0 +1,273 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Simulation.Devices;
+using ScoutFs.Archiver.Simulation.Hosts;
+using ScoutFs.Archiver.Simulation.Models;
+using static ScoutFs.Archiver.Simulation.TapeWorkloads.TapeAdministrator;
+
+namespace ScoutFs.Archiver.Simulation.TapeWorkloads;
+
+/// <summary>The cache's records in sorted runs, and the recovery that those make short.</summary>
+internal sealed class IndexCases(TapeAdministrator admin) : TapeHistory(admin)
+{
+    private const string Mark = "scoutfs-archive.json";
+
+    private static readonly TapeLayout Packing = new() { PackCount = 1, Delay = TimeSpan.FromDays(1) };
+
+    private string RunKey => Cache.List("tape/runs/").Last(one => one.Key[^1] == 'n').Key;
+
+    public static IEnumerable<TapeCase> List(int every) =>
+    [
+        Case("16-index/leaves-no-files", one => one.PackAllAsync()),
+        Case("16-index/deletions-stay", one => one.KeepDeletionsAsync()),
+        Case("16-index/full-cartridges-are-not-scanned", one => one.SkipFullAsync()),
+        Case("16-index/full-cartridge-was-reused", one => one.ReuseFullAsync()),
+        Case("16-index/cartridge-is-absent", one => one.MissRunAsync()),
+        Case("16-index/unreadable-on-tape", one => one.ScratchRunAsync()),
+        Case("16-index/run-is-damaged", one => one.DamageRunAsync(isMissing: false)),
+        Case("16-index/run-is-missing", one => one.DamageRunAsync(isMissing: true)),
+        Case("16-index/earlier-format", one => one.UpgradeAsync()),
+        Case("16-block/locate", one => one.LocateAsync()),
+        Case("16-block/protection", one => one.ProtectAsync()),
+        .. from number in Enumerable.Range(0, 260 / Math.Min(every, 13))
+           let call = number * Math.Min(every, 13)
+           from sweep in new (string Name, Func<IndexCases, Task> Run)[]
+           {
+               ("replace", one => one.ReplaceMeanwhileAsync(call, isDeleted: false)),
+               ("recreate", one => one.ReplaceMeanwhileAsync(call, isDeleted: true)),
+               ("power-loss", one => one.InterruptAsync("tape flush", call)),
+               ("recover", one => one.InterruptAsync("tape recover", call)),
+           }
+           select Case($"16-race/{sweep.Name}/{call}", sweep.Run),
+    ];
+
+    private static TapeCase Case(string name, Func<IndexCases, Task> run) => new(name, admin => run(new(admin)));
+
+    // The first flush packs, and the second takes the run to tape.
+    private async Task FlushTwiceAsync()
+    {
+        await EvictAsync();
+        await Admin.InsistAsync("tape flush");
+    }
+
+    private async Task FillAsync(TapeLayout layout, int count)
+    {
+        await BeginAsync(layout with { Length = (12, 10) });
+        while (Room.Cartridges.Count(one => one.Objects.Count > 12) < count)
+        {
+            _ = await QueueAsync();
+            await FlushTwiceAsync();
+        }
+    }
+
+    private async Task PackAllAsync()
+    {
+        await BeginAsync(Packing with { IsEncrypted = true });
+        for (int round = 0; round < 12; round++)
+        {
+            _ = await QueueAsync(1);
+            await EvictAsync();
+        }
+
+        string[] folders = ["tape/pointers/", "tape/places/0", "tape/resident/", "tape/indexes/", "tape/tombstones/"];
+        Require(!folders.SelectMany(Cache.List).Any(), "a record keeps its file", folders.SelectMany(Cache.List).Count());
+        Require(Cache.List("tape/runs/").Count() is > 1 and <= 5, "the runs are not merged");
+        _ = await ExpectAsync(0, "verify");
+        _ = await ExpectAsync(0, "tape list --usage");
+        _ = await ExpectAsync(0, $"tape repack {First}");
+        _ = await ExpectAsync(0, $"tape reuse {First}");
+        await EndAsync();
+    }
+
+    private async Task KeepDeletionsAsync()
+    {
+        await BeginAsync(Packing);
+        _ = await QueueAsync(1);
+        await FlushTwiceAsync();
+        var file = Admin.Volume.Find("new1")!;
+        Admin.Volume.Unlink(file.Ino, SimVolume.Root, "new1");
+        _ = await ExpectAsync(0, "run --once");
+        World.Scheduler.Now += TimeSpan.FromDays(3);
+        _ = await ExpectAsync(0, "clean --trust-clock");
+        Require(Cache.Data[file.Tag!.Copy!.Key] is null, "the copy of a deleted file stays");
+        await FlushTwiceAsync();
+        await Admin.RecoverAsync(Cache);
+        Require(Cache.Data[file.Tag.Copy.Key] is null, "a recovery brings a deleted copy back");
+        _ = await ExpectAsync(0, "recall ~");
+    }
+
+    private async Task SkipFullAsync()
+    {
+        await FillAsync(Packing with { CartridgeCount = 6, DriveCount = 2 }, 3);
+        var (oldest, files) = (Room[First], Room[First].Objects.Count);
+        World.RestoreBackup(new SimStore(Cache.Name));
+        var recovery = await ExpectAsync(0, "tape recover");
+        Require(!Prints(recovery, $"{First}: It has"), "a recovery scans a cartridge that its index covers", recovery);
+        _ = await ExpectAsync(0, "status");
+        _ = await ExpectAsync(0, "recall ~");
+        _ = await ExpectAsync(0, $"tape verify {First}", "No data is lost");
+        _ = await ExpectAsync(0, $"tape repack {First}");
+        Require(oldest.Objects.Count == files, "a full cartridge takes data after a recovery");
+        _ = await ExpectAsync(0, $"tape reuse {First}");
+        await EndAsync();
+    }
+
+    // The second cartridge has a checkpoint for which the first is full. Only a label shows that there is a later one.
+    private async Task ReuseFullAsync()
+    {
+        await FillAsync(Packing with { CartridgeCount = 3 }, 2);
+        Room.Cartridges.ForEach(one => one.WarningAt = one.Capacity = one.Barcode == Second ? one.Capacity : 1000);
+        foreach (string barcode in (string[])[First, "P003L9"])
+        {
+            _ = await ExpectAsync(0, $"tape repack {barcode}");
+            _ = await ExpectAsync(0, $"tape reuse {barcode}");
+        }
+
+        _ = await ExpectAsync(0, "tape close P003L9");
+        _ = await QueueAsync();
+        await FlushTwiceAsync();
+        await Admin.RebuildAsync(Cache);
+    }
+
+    private async Task MissRunAsync()
+    {
+        await BeginAsync(Packing);
+        await FlushTwiceAsync();
+        Cache.Tape = Cache.Tape! with { PackCount = 1000 };
+        _ = await ExpectAsync(0, $"tape close {First}");
+        _ = await ExpectAsync(0, "tape flush");
+        _ = Room.TryTakeOut(Room[First]);
+        World.RestoreBackup(new SimStore(Cache.Name));
+        _ = await ExpectAsync(1, "tape recover", $"The index of the store is on {First}");
+        await Admin.RecoverAsync(Cache);
+        await EndAsync();
+    }
+
+    private async Task ScratchRunAsync()
+    {
+        await BeginAsync(Packing with { BundleBytes = 1 });
+        await FlushTwiceAsync();
+        string key = RunKey;
+        Admin.Guarantees.Damage(
+            () => Admin.Guarantees.MembersOf(Cache).Last(member => member.Key == key).Blocks[^1].IsUnreadable = true);
+        World.RestoreBackup(new SimStore(Cache.Name));
+        var recovery = await Admin.RunAsync("tape recover");
+        Require(Prints(recovery, "scans all cartridges"), "a recovery is silent about its index", recovery);
+        await Admin.InsistAsync("tape recover --partial");
+        _ = await ExpectAsync(0, "recall ~");
+    }
+
+    // The oracles would take the damage for the loss of all copies, so the commands run without them.
+    private async Task DamageRunAsync(bool isMissing)
+    {
+        await BeginAsync(Packing);
+        await FlushTwiceAsync();
+        Cache.Tape = Cache.Tape! with { PackCount = 1000 };
+        _ = await ExpectAsync(0, "tape flush");
+        string key = Cache.List("tape/runs/").MaxBy(one => one.Key[^1] == 'n' ? one.Value.Stored.Length : 0).Key;
+        Cache.Replace(key, isMissing ? null : new(new byte[Cache[key]!.Stored.Length], 0));
+        foreach (var (line, exitCode) in new[] { ("verify", 1), ("recall ~", 1), ("tape recover", 0) })
+        {
+            var command = Admin.Start(line);
+            _ = await World.Scheduler.RunAsync(TimeSpan.FromMinutes(5), () => !command.Job.IsAlive);
+            Require(
+                command.Job.ExitCode == exitCode && Prints(command, exitCode == 0 ? "restored" : "tape recover"),
+                "a damaged run is not explained or not restored",
+                command);
+        }
+
+        Require(!Cache.Objects.Keys.Any(one => one.Contains("/damaged/", StringComparison.Ordinal)), "copies are blamed");
+        await EndAsync();
+    }
+
+    private async Task UpgradeAsync()
+    {
+        await BeginAsync(Packing with { PackCount = 1000 });
+        string old = Encoding.UTF8.GetString(Cache[Mark]!.Stored).Replace(":1002", ":1001", StringComparison.Ordinal);
+        Cache.Replace(Mark, new(Encoding.UTF8.GetBytes(old), 0));
+        Cache.Tape = Cache.Tape! with { PackCount = 1 };
+        _ = await ExpectAsync(0, "tape flush");
+        await Admin.RecoverAsync(Cache);
+        _ = await ExpectAsync(0, "tape flush");
+        Require(
+            !Cache.List("tape/runs/").Any() && Encoding.UTF8.GetString(Cache[Mark]!.Stored) == old,
+            "a cache changes its format by itself");
+        _ = await ExpectAsync(0, "tape upgrade");
+        _ = await ExpectAsync(0, "tape flush");
+        Require(!Cache.List(SimStore.Pointers).Any(), "an upgraded cache is not packed");
+        await EndAsync();
+    }
+
+    private async Task LocateAsync()
+    {
+        await BeginAsync(Packing with { BundleBytes = 1 });
+        _ = await QueueAsync();
+        await FlushTwiceAsync();
+        List<Operation> seeks = [];
+        Observe(call => seeks.AddRange(call.Task.Operation is Operation.Space or Operation.Locate ? [call.Task.Operation] : []));
+        _ = await ExpectAsync(0, "recall ~new2");
+        Require(seeks is [Operation.Locate], "a recall needs more than one seek", string.Join(' ', seeks));
+    }
+
+    private async Task ProtectAsync()
+    {
+        await BeginAsync(null, Quirks.Crc32C);
+        _ = await QueueAsync();
+        Observe(call => Require(
+            call.Task.Operation != Operation.Write || Drive.HasBlockProtection, "a block is written without a checksum"));
+        _ = await ExpectAsync(0, "tape flush");
+        Require(!Drive.HasBlockProtection, "other programs cannot write after a flush");
+        _ = await QueueAsync();
+        var flush = await StrikeAsync("tape flush", ScsiFault.Corrupt, Operation.Write, 1);
+        Require(flush.Job.ExitCode == 0 && Prints(flush, "wrong checksum"), "a corrupt block is not repeated", flush);
+        Require(!Prints(await ExpectAsync(0, "tape list"), "closed"), "a cartridge is blamed for the cable");
+        await EndAsync();
+    }
+
+    // Returns the number of store calls that a flush makes before it packs.
+    private async Task<int> PrepareRaceAsync()
+    {
+        await BeginAsync(Packing with { PackCount = 1000 });
+        var flush = await ExpectAsync(0, "tape flush");
+        Cache.Tape = Cache.Tape! with { PackCount = 1 };
+        return flush.CallCount - 40;
+    }
+
+    // The mover is paused at one of its calls while a writer changes a key that it packs.
+    private async Task ReplaceMeanwhileAsync(int call, bool isDeleted)
+    {
+        int start = await PrepareRaceAsync();
+        string key = Cache.List(SimStore.Pointers).First(one => one.Key.EndsWith(".gz", StringComparison.Ordinal))
+            .Key[SimStore.Pointers.Length..];
+        byte[] bytes = Cache.Data[key]!.Stored;
+        var flush = await Admin.RunAsync("tape flush", null, (start + call, Fault.Pause));
+        await RewriteAsync(key, bytes, isDeleted);
+        string version = Encoding.UTF8.GetString(Cache[SimStore.Pointers + key]!.Stored).Split(' ')[2];
+        await Admin.DrainAsync();
+        await FlushTwiceAsync();
+        Require(
+            Admin.Guarantees.MembersOf(Cache).Any(member => member.Version == version) && Cache.Data[key] is not null,
+            "packing has lost a write",
+            flush);
+        _ = await ExpectAsync(0, "recall ~");
+    }
+
+    private async Task InterruptAsync(string line, int call)
+    {
+        int start = await PrepareRaceAsync();
+        if (line == "tape recover")
+        {
+            await FlushTwiceAsync();
+            World.RestoreBackup(new SimStore(Cache.Name));
+            start = 0;
+        }
+
+        _ = await Admin.RunAsync(line, null, (start + call, Fault.PowerLoss));
+        if (Cache[Mark] is null)
+            await Admin.InsistAsync(line);
+        await EndAsync();
+    }
+}
