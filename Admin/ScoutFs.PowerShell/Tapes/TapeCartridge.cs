@@ -1,3 +1,5 @@
+using System;
+using System.Globalization;
 using ScoutFs.PowerShell.Shared;
 
 namespace ScoutFs.PowerShell.Tapes;
@@ -16,6 +18,9 @@ public sealed class TapeCartridge
         LiveBytes = cartridge["live_bytes"].IsThere ? cartridge["live_bytes"].Number : null;
         IsWorm = cartridge["worm"].IsTrue;
         Note = cartridge["note"].Text;
+        Verified = cartridge["verified"].IsThere
+            ? DateTime.Parse(cartridge["verified"].Text, CultureInfo.InvariantCulture)
+            : null;
     }
 
     /// <summary>The tape store.</summary>
@@ -44,6 +49,9 @@ public sealed class TapeCartridge
 
     /// <summary>Why it is in its state; may be empty.</summary>
     public string Note { get; }
+
+    /// <summary>When all of it was last verified; null: never.</summary>
+    public DateTime? Verified { get; }
 
     /// <inheritdoc/>
     public override string ToString() => Barcode;

@@ -9,8 +9,8 @@ namespace ScoutFs.PowerShell.Tapes;
 [System.ComponentModel.Description(
     "Reads cartridges and verifies their checksums. Each damaged cartridge is an error.")]
 [Example("Get-ScoutFsTape | Where-Object State -in open, full | Test-ScoutFsTape", "Cartridges in use")]
-public sealed class TestTapeCommand : CartridgeCmdlet
+public sealed class TestTapeCommand : LongJobCmdlet
 {
     /// <inheritdoc/>
-    internal override void RunFor(string[] barcodes) => RunForResults("verify", ["--", .. barcodes]);
+    internal override void RunFor(string[] barcodes) => RunJob("verify", barcodes);
 }

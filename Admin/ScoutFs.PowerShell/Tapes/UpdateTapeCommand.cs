@@ -8,7 +8,7 @@ namespace ScoutFs.PowerShell.Tapes;
 [OutputType(typeof(TapeResult))]
 [System.ComponentModel.Description("Scans cartridges and records their contents.")]
 [Example("Update-ScoutFsTape A00001L9", "A cartridge that was outside the library during a recovery")]
-public sealed class UpdateTapeCommand : CartridgeCmdlet
+public sealed class UpdateTapeCommand : LongJobCmdlet
 {
     /// <summary>Names no cartridge.</summary>
     [Parameter(ParameterSetName = "All", Mandatory = true, HelpMessage =
@@ -19,7 +19,7 @@ public sealed class UpdateTapeCommand : CartridgeCmdlet
     internal override bool Accepts(string barcode) => ShouldProcess(barcode, "Scan the cartridge");
 
     /// <inheritdoc/>
-    internal override void RunFor(string[] barcodes) => RunForResults("scan", ["--", .. barcodes]);
+    internal override void RunFor(string[] barcodes) => RunJob("scan", barcodes);
 
     /// <inheritdoc/>
     protected override void Run()

@@ -183,7 +183,8 @@ internal static class TapeCommands
         var megabytes = command.AddValue<int?>("--megabytes", "N", "What each drive writes. [default: 1024]");
         megabytes.Validators.Add(result =>
         {
-            if (result.Tokens is [var token] && (!int.TryParse(token.Value, out int count) || count is < 1 or > 100_000))
+            if (result.Tokens is [var token]
+                && (!int.TryParse(token.Value, out int count) || count is < 1 or > 100_000))
                 result.AddError("--megabytes must be a number from 1 to 100000.");
         });
         var trace = command.AddValue<string?>("--trace", "FILE", "Write all SCSI commands to this new file.");

@@ -78,7 +78,8 @@ internal static class TapeStateCommands
         foreach (string id in await medium.ListNamesAsync(TapeJob.Folder, end))
         {
             if (await medium.TryReadJsonAsync(TapeJob.Folder + id, TapeJson.Default.TapeJob, end) is { } job
-                && await medium.TryReadJsonAsync(TapeJobReply.Folder + id, TapeJson.Default.TapeJobReply, end) is { } reply)
+                && await medium.TryReadJsonAsync(TapeJobReply.Folder + id, TapeJson.Default.TapeJobReply, end)
+                    is { } reply)
                 jobs[id] = new(job, reply, DateTimeOffset.MaxValue);
         }
 
@@ -108,8 +109,8 @@ internal static class TapeStateCommands
             ["note"] = note,
         };
         string media = string.Join(' ', health.Accepts.Concat(health.Rejects.Select(type => $"not {type}")));
-        TapeListCommands.Print(
-            isJson, line, $"{store}  {health.Name}  {state,-9} {now?.Barcode ?? "-",-10} {media}  {note ?? now?.Activity}");
+        string text = $"{store}  {health.Name}  {state,-9} {now?.Barcode ?? "-",-10} {media}  {note ?? now?.Activity}";
+        TapeListCommands.Print(isJson, line, text);
     }
 
     private static void Print(bool isJson, string store, string id, TapeJob job, TapeJobReply reply, bool hasMover)

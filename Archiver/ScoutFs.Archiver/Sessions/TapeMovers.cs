@@ -7,6 +7,7 @@ using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.TapeMoving;
+using ScoutFs.Archiver.TapeStores;
 
 namespace ScoutFs.Archiver.Sessions;
 
@@ -49,13 +50,13 @@ internal sealed class TapeMovers(ArchiverHost host, ArchiverSettings settings) :
     /// <summary>Writes all that waits, and returns whether that has succeeded.</summary>
     public async Task<bool> FlushAsync(MoverReport report, CancellationToken end)
     {
-        var faults = new List<string>();
+        // The pass may have requested data for another store.
+        var (faults, job) = (new List<string>(), new TapeJob("flush", []) { ServesRequests = true });
         foreach (var store in Stores)
         {
             var mover = host.MakeTapeMover(store, report);
             var failure = await Attempt.CatchAsync(
-                () => mover.ExecuteAsync(
-                    new("flush", []), _ => { }, result => Note(result.IsOk ? null : result.Message), end),
+                () => mover.ExecuteAsync(job, _ => { }, result => Note(result.IsOk ? null : result.Message), end),
                 TapePool.IsFailure);
             Note(failure?.Message);
 

@@ -65,8 +65,8 @@ internal sealed class BorrowedTurn(
     {
         _begun[++_beat] = Time.GetTimestamp();
         _ = _begun.Remove(_beat - 100);
-        return cache.WriteAsync(
-            $"{DriveLoan.Reports}{number}", new(_beat, progress, result), TapeJson.Default.Report, CancellationToken.None);
+        string key = $"{DriveLoan.Reports}{number}";
+        return cache.WriteAsync(key, new(_beat, progress, result), TapeJson.Default.Report, CancellationToken.None);
     }
 
     // A loan that has expired stays so: the mover may have given the drive to another host meanwhile.

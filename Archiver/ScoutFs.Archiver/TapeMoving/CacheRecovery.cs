@@ -75,7 +75,8 @@ internal sealed class CacheRecovery(TapePool pool)
         {
             await tape.IdentifyAsync();
             (label, isWorm) = (tape.Label, tape.Medium.IsWorm);
-            if (label is { IsOfTest: false } && (id is null ? isNamed || label.StoreName == pool.Name : label.Store == id))
+            if (label is { IsOfTest: false }
+                && (id is null ? isNamed || label.StoreName == pool.Name : label.Store == id))
                 return;
             string text = label is null ? $"It is {$"{tape.Content}".ToLowerInvariant()}."
                 : label.IsOfTest ? "It has only the data of \"tape test\"."

@@ -125,10 +125,15 @@ internal sealed class CartridgeChoice(TapePool pool) : IDisposable
         && pool.Settings.Scratch.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, barcode))
         && !(_refused.TryGetValue(barcode, out long at) && pool.Time.GetElapsedTime(at) < LabelPause);
 
+    private string LocationOf(string barcode) =>
+        pool.Library.Cartridges.FirstOrDefault(one => one.Barcode == barcode) is { IsReachable: false } found
+            ? $", which is in the {found.Location}"
+            : "";
+
     private TapeException HasNone(List<Cartridge> all) => TapePool.Refusal(
         $"The store \"{pool.Name}\" has no cartridge to write to. "
         + (all.Where(one => one.State == CartridgeState.Open).MaxBy(one => one.Bytes) is { } open
-            ? $"Make {open.Barcode} available, or prepare"
+            ? $"Make {open.Barcode} available{LocationOf(open.Barcode)}, or prepare"
             : "Prepare")
         + " a blank one with \"scoutfs-archiver tape label BARCODE\".");
 }

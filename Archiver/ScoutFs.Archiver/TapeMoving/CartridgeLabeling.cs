@@ -63,8 +63,8 @@ internal sealed class CartridgeLabeling(TapePool pool)
     /// <summary>Gives a blank cartridge, or one of an earlier test, the label of a test.</summary>
     public async Task<TapeLabel> LabelForTestAsync(MountedTape tape, string barcode, CancellationToken end)
     {
-        var label = new TapeLabel(
-            TapeLabel.TestStore, TapeLabel.TestStore, barcode, $"{UniqueIds.New():n}", await pool.NextSequenceAsync(end));
+        long sequence = await pool.NextSequenceAsync(end);
+        var label = new TapeLabel(TapeLabel.TestStore, TapeLabel.TestStore, barcode, $"{UniqueIds.New():n}", sequence);
         await tape.RelabelAsync(label, () => tape switch
         {
             { Medium.IsWorm: true } => $"{barcode} is a WORM cartridge. The test needs an ordinary one.",

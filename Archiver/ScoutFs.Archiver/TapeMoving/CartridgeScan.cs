@@ -34,7 +34,8 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
     private TapeCache Cache => pool.Cache;
 
     /// <summary>Reads all of a cartridge, which the caller has marked as busy, and returns a summary.</summary>
-    public static async Task<string> VerifyAsync(TapePool pool, string barcode, bool isBackground, CancellationToken end)
+    public static async Task<string> VerifyAsync(
+        TapePool pool, string barcode, bool isBackground, CancellationToken end)
     {
         _ = await pool.Cache.RequireStoreIdAsync(end);
         _ = await pool.RequireAsync(barcode, end);
@@ -57,10 +58,11 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
         _found = cartridge.Until(Skipped) with { LastFile = cartridge.LastFile, Doubt = null };
         if (!isThorough)
         {
-            int late = 0;
+            int late = 1;
             await pool.UseAsync(barcode, "listing", async (tape, _) => late = await tape.FindLateFileAsync(), end);
+            late = Math.Max(1, late);
             _ = await pool.WalkAsync(
-                barcode, "listing", (_, _, bundle) => Task.FromResult(NoteHeader(bundle)), null, end, Math.Max(1, late));
+                barcode, "listing", (_, _, bundle) => Task.FromResult(NoteHeader(bundle)), null, end, late);
         }
 
         int last = await pool.WalkAsync(

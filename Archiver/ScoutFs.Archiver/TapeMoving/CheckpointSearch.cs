@@ -96,7 +96,8 @@ internal sealed class CheckpointSearch(TapePool pool)
                 text.SetLength(0);
                 return tape.CopyAsync(member, bytes => text.WriteAsync(bytes, end), end);
             })
-            && StoreCalls.TryParse(Encoding.UTF8.GetString(text.ToArray()), TapeJson.Default.TapeCheckpoint) is { } found)
+            && StoreCalls.TryParse(Encoding.UTF8.GetString(text.ToArray()), TapeJson.Default.TapeCheckpoint)
+                is { } found)
         {
             lock (_lock)
                 _best = header.Sequence > BestSequence ? (header, found) : _best;

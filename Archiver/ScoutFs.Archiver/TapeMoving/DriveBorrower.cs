@@ -45,12 +45,14 @@ internal sealed class DriveBorrower(
         finally
         {
             if (_offeredAt is not null)
-                _ = await Attempt.OnStoreAsync(() => cache.DeleteAsync(DriveOffer.Folder + _id, CancellationToken.None));
+                _ = await Attempt.OnStoreAsync(
+                    () => cache.DeleteAsync(DriveOffer.Folder + _id, CancellationToken.None));
             await Task.WhenAll(_turns.Values);
         }
     }
 
-    private bool IsDue(long? last, TimeSpan interval) => last is not { } at || access.Time.GetElapsedTime(at) > interval;
+    private bool IsDue(long? last, TimeSpan interval) =>
+        last is not { } at || access.Time.GetElapsedTime(at) > interval;
 
     private async Task PollAsync(CancellationToken end)
     {
@@ -76,7 +78,8 @@ internal sealed class DriveBorrower(
 
         string folder = $"{DriveLoan.Folder}{_id}/";
         var numbers = await cache.Medium.ListNumbersAsync<long>(folder, end);
-        foreach (var (number, turn) in _turns.Where(one => one.Value.IsCompleted && !numbers.Contains(one.Key)).ToList())
+        var ended = _turns.Where(one => one.Value.IsCompleted && !numbers.Contains(one.Key)).ToList();
+        foreach (var (number, turn) in ended)
         {
             _ = _turns.Remove(number);
             await turn.WaitAsync(end);

@@ -227,7 +227,8 @@ internal sealed class DriveLender(TapeCache cache, UnfencedMovers unfenced, Time
             if (grant == _sent)
                 return;
             HasGranted = true;
-            await cache.WriteAsync($"{DriveLoan.Grants}{number}", grant, TapeJson.Default.Grant, CancellationToken.None);
+            await cache.WriteAsync(
+                $"{DriveLoan.Grants}{number}", grant, TapeJson.Default.Grant, CancellationToken.None);
             _sent = grant;
         }
     }

@@ -60,7 +60,8 @@ internal sealed class DriveTest(TapePool pool, string barcode, long bytes)
             trace = pool.Library.Trace.End();
         }
 
-        string verdict = failedCount == 0 ? $"All tests have passed. {barcode} counts as blank." : "The test has failed.";
+        string verdict =
+            failedCount == 0 ? $"All tests have passed. {barcode} counts as blank." : "The test has failed.";
         report(new("", failedCount == 0, verdict) { Trace = trace });
     }
 
@@ -83,7 +84,8 @@ internal sealed class DriveTest(TapePool pool, string barcode, long bytes)
         if (tape.IsAppendOnly && !await tape.RefusesOverwriteAsync())
             throw Failure("It reports append-only mode, but has overwritten the label. Update its firmware.");
         _earlier = (drive, first);
-        return $"It writes {writing}/s and reads {reading}/s, {(_protectsBlocks ? "with" : "without")} block protection. "
+        string protection = $"{(_protectsBlocks ? "with" : "without")} block protection";
+        return $"It writes {writing}/s and reads {reading}/s, {protection}. "
             + (pool.Library.FindWeakness(drive) ?? "It has all protections against overwriting.");
     }
 

@@ -24,8 +24,8 @@ internal sealed class JobRunner(
     private readonly CartridgeLabeling _labeling = new(pool);
     private readonly CartridgeRepack _repack = new(pool, writer, evictor);
 
-    /// <summary>Follows each forced flush.</summary>
-    public required Func<CancellationToken, Task> Pack { get; init; }
+    /// <summary>Follows each forced flush with what a service would do later.</summary>
+    public required Func<TapeJob, CancellationToken, Task> CatchUp { get; init; }
 
     /// <inheritdoc/>
     public void Dispose() => _index.Dispose();
@@ -64,7 +64,7 @@ internal sealed class JobRunner(
                     await writer.FlushAsync(isForced: true, end);
                     await evictor.TrimAsync(isFull: false, end);
                     long freed = job.HasFlag ? await evictor.EvictAsync(long.MaxValue, sparesHeld: false, end) : 0;
-                    await Pack(end);
+                    await CatchUp(job, end);
                     var cartridges = await pool.Cache.ListCartridgesAsync(end);
                     if (cartridges.Find(IsSuspect) is { } suspect)
                         throw TapePool.Refusal($"Only the new data is safely on tape. {suspect.FindProblem()}");

@@ -24,7 +24,8 @@ internal sealed class JobServer(
     private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan ReplyInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan KeptFor = TimeSpan.FromDays(30);
-    private static readonly TapeJobReply.Result Canceled = new("", false, "\"scoutfs-archiver tape cancel\" has ended it.");
+    private static readonly TapeJobReply.Result Canceled =
+        new("", false, "\"scoutfs-archiver tape cancel\" has ended it.");
 
     private readonly Dictionary<string, (long Beat, long Since)> _seen = [];
     private readonly ConcurrentDictionary<string, Started> _started = new();
@@ -133,7 +134,8 @@ internal sealed class JobServer(
             pool.Report.Warn($"\"tape {finished.Job.Verb}\" has failed. {result.Subject}: {result.Message}");
         foreach (string old in await Cache.Medium.ListNamesAsync(FinishedJob.Folder, end))
         {
-            var other = await Cache.Medium.TryReadJsonAsync(FinishedJob.Folder + old, TapeJson.Default.FinishedJob, end);
+            var other =
+                await Cache.Medium.TryReadJsonAsync(FinishedJob.Folder + old, TapeJson.Default.FinishedJob, end);
             if (other is null || finished.Time - other.Time > KeptFor)
                 await Cache.DeleteAsync(FinishedJob.Folder + old, end);
         }

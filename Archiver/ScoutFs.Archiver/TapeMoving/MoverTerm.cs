@@ -47,12 +47,7 @@ internal sealed class MoverTerm : IDisposable
         (_recalls, _unfenced) = (new TapeRecalls(pool, _evictor), unfenced);
         (_upkeep, WritesAfter) = (new CartridgeUpkeep(pool), writesAfter);
         _packer = new PlacePacker(pool, _writer);
-
-        // A service packs without keeping the command waiting.
-        _runner = new JobRunner(pool, _writer, _evictor, _upkeep, unfenced)
-        {
-            Pack = IsService ? _ => Task.CompletedTask : _packer.RunAsync,
-        };
+        _runner = new JobRunner(pool, _writer, _evictor, _upkeep, unfenced) { CatchUp = CatchUpAsync };
         _jobs = new JobServer(pool, _runner, PublishAsync, ownJob, IsService);
     }
 
@@ -135,6 +130,15 @@ internal sealed class MoverTerm : IDisposable
         }
 
         await Concurrency.RaceAsync(tasks, end);
+    }
+
+    private async Task CatchUpAsync(TapeJob flush, CancellationToken end)
+    {
+        if (IsService)
+            return;
+        await _packer.RunAsync(end);
+        if (flush.ServesRequests)
+            await _recalls.AwaitRequestedAsync(end);
     }
 
     private async Task RefreshAsync(bool expectsChange, CancellationToken end)

@@ -141,7 +141,9 @@ internal sealed class PlacePacker(TapePool pool, TapeWriter writer) : IDisposabl
     }
 
     private async Task<Batch> CommitIfFullAsync(Batch batch, CancellationToken end) =>
-        batch.Sources.Count < MaxBatchCount && batch.Bytes < MaxBatchBytes ? batch : await CommitAsync(batch, null, end);
+        batch is { Sources.Count: < MaxBatchCount, Bytes: < MaxBatchBytes }
+            ? batch
+            : await CommitAsync(batch, null, end);
 
     // Returns the next batch.
     private async Task<Batch> CommitAsync(

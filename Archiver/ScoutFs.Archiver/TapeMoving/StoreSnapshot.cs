@@ -84,8 +84,10 @@ internal sealed class StoreSnapshot(TapeCache cache) : IDisposable
                 _places[key] = place;
             else if (!runs.TryGetValue(key, out var run))
                 await AddAsync(NewParts, key, end);
+            else if (await cache.IsIntactAsync(run.Entry, end))
+                NewParts.Add(run.Entry);
             else
-                NewParts.Add(await cache.IsIntactAsync(run.Entry, end) ? run.Entry : throw cache.Index.Runs.Damaged(run));
+                throw cache.Index.Runs.Damaged(run);
         }
     }
 

@@ -60,8 +60,8 @@ internal sealed class TapeMover(
         using var medium = open();
         var (cache, id) = (new TapeCache(medium, time), $"{UniqueIds.New():n}");
         bool needsMark = job.Verb
-            is not ("scan" or "recover" or "import" or "export" or "clean" or "list" or "takeover" or "test" or "disable"
-                or "enable");
+            is not ("scan" or "recover" or "import" or "export" or "clean" or "list" or "takeover" or "test"
+                or "disable" or "enable");
         _ = needsMark ? await cache.RequireStoreIdAsync(end) : await cache.FindStoreIdAsync(end);
         if (detaches && (await cache.ReadStatusAsync(end)).Time is null)
             throw TapePool.Refusal($"Nothing was started. {TapeHealth.NoMover}");

@@ -99,6 +99,18 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor)
         _servedAt = served.IsCompleted ? pool.Time.GetTimestamp() : _servedAt;
     }
 
+    /// <summary>Waits until each request that exists now is served, or needs a person.</summary>
+    public async Task AwaitRequestedAsync(CancellationToken end)
+    {
+        foreach (var marker in await pool.Cache.ListAsync(TapeKeys.Requests, end).Take(MaxRequests).ToListAsync(end))
+        {
+            while (await pool.Cache.HasAsync(TapeKeys.Requests + TapeKeys.NameOf(marker), end)
+                && await FindAsync(marker, end) is { Barcode: var barcode } && pool.Library.Has(barcode)
+                && !pool.Problems.ContainsKey(SubjectOf(barcode)))
+                await Signal.WaitAsync(_served.Next, Pause / 5, pool.Time, end);
+        }
+    }
+
     /// <summary>Waits for the tasks after their cancellation.</summary>
     public async Task DrainAsync() => await Task.WhenAll(_sweeps.Values.Select(sweep => sweep.Serving))
         .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -43,7 +43,8 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
     public long QueuedBytes { get; private set; }
 
     /// <summary>So much is worth a mount.</summary>
-    public long BatchBytes => Math.Min(pool.Settings.TurnBytes * pool.Settings.Drives.Count, pool.Settings.CacheBytes / 4);
+    public long BatchBytes =>
+        Math.Min(pool.Settings.TurnBytes * pool.Settings.Drives.Count, pool.Settings.CacheBytes / 4);
 
     /// <summary>Is raised when a flush has ended.</summary>
     public Signal Flushed { get; } = new();

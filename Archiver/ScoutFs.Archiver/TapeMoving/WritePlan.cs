@@ -43,18 +43,20 @@ internal sealed class WritePlan(TapeSettings settings) : IDisposable
         // All streams end at about the same time.
         double turns = streamCount * Math.Max(1, Math.Ceiling((double)_bytes / streamCount / settings.TurnBytes));
         double target = Math.Max(1, _bytes / turns);
-        var (batch, bytes, directoryBytes) = (new List<BundleEntry>(), 0L, 0L);
+        var (batch, bytes, directoryBytes, goal) = (new List<BundleEntry>(), 0L, 0L, target);
         foreach (var marker in _queue.Read().Select(line => TapeKeys.TryParse(TapeKeys.Queue + line.Split('\n')[1])!))
         {
             bool continues = batch is [.., var last] && TapeKeys.DirectoryOf(marker) == TapeKeys.DirectoryOf(last)
                 && TapeKeys.DirectoryOf(marker) != TapeKeys.NoDirectory;
-            directoryBytes = continues ? directoryBytes : 0;
 
-            // A directory is divided only if it is more than the share of one turn.
-            if (batch.Count == MaxTurnCount || (bytes >= target && turns > 1 && (!continues || directoryBytes >= target)))
+            // A directory is divided only if it is more than the share of one turn. Otherwise a turn ends at the
+            // boundary that is nearest to its goal, if the next directory is like the last.
+            bool isDue = continues ? bytes >= goal && directoryBytes >= target : bytes + (directoryBytes / 2) >= goal;
+            directoryBytes = continues ? directoryBytes : 0;
+            if (batch.Count == MaxTurnCount || (isDue && turns > 1 && batch is not []))
             {
                 yield return (batch, false);
-                (batch, bytes, directoryBytes) = ([], 0, 0);
+                (batch, directoryBytes, goal) = ([], 0, (Math.Round(bytes / target) + 1) * target);
             }
 
             batch.Add(marker);

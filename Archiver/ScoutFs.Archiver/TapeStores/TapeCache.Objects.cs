@@ -81,7 +81,8 @@ internal sealed partial class TapeCache
 
     /// <summary>Whether a version has a tombstone.</summary>
     public async Task<bool> HasTombstoneAsync(BundleEntry entry, CancellationToken end) =>
-        await HasAsync(TapeKeys.TombstoneOf(entry.Version), end) || await FindPackedAsync(entry, end) is { IsDead: true };
+        await HasAsync(TapeKeys.TombstoneOf(entry.Version), end)
+        || await FindPackedAsync(entry, end) is { IsDead: true };
 
     /// <summary>Makes a version the current one. It returns false if the key is taken and may not be replaced.
     /// The version that it replaces is deleted, unless <paramref name="keepsOld"/> is set.</summary>
@@ -168,7 +169,8 @@ internal sealed partial class TapeCache
     /// <summary>Opens them for a bundle. The stream ends early where a read fails.</summary>
     public async Task<Stream> OpenAsync(BundleEntry entry, Action<StoreException> fail, CancellationToken end)
     {
-        var stream = await Attempt.OrDefaultAsync(() => OpenBytesAsync(entry, 0, null, end), NoteFailure) ?? Stream.Null;
+        var stream = await Attempt.OrDefaultAsync(() => OpenBytesAsync(entry, 0, null, end), NoteFailure)
+            ?? Stream.Null;
         return ReadOnlyStream.Of(stream, (buffer, token) =>
             new(Attempt.OrDefaultAsync(() => stream.ReadAsync(buffer, token).AsTask(), NoteFailure)));
 
@@ -296,7 +298,8 @@ internal sealed partial class TapeCache
 
     private async Task<PackedKey.Write?> FindPackedAsync(BundleEntry entry, CancellationToken end) =>
         TapeKeys.IsVersioned(entry.Key)
-            ? (await Index.ReadAsync(manifest => Index.FindKeyAsync(manifest, entry.Key, end), end))?.Find(entry.Version)
+            ? (await Index.ReadAsync(manifest => Index.FindKeyAsync(manifest, entry.Key, end), end))
+                ?.Find(entry.Version)
             : null;
 
     private async Task<byte[]?> FindPackedBytesAsync(BundleEntry entry, CancellationToken end) =>

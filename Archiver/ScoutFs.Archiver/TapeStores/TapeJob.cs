@@ -24,6 +24,9 @@ internal sealed record TapeJob(
     /// <summary>For a test: how much each drive writes.</summary>
     public long Bytes { get; init; }
 
+    /// <summary>For a flush: a mover that ends with its command first reads the data that was requested.</summary>
+    public bool ServesRequests { get; init; }
+
     /// <summary>Grows while the command waits. The job of a command that was killed must not run later.</summary>
     public long Beat { get; init; }
 }

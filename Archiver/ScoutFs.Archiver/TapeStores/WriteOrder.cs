@@ -20,6 +20,7 @@ internal sealed record WriteOrder(
         int file = progress.FirstFile + index;
         var header = new BundleHeader(
             BundleHeader.CurrentFormat, Cartridge.Label, file, Sequence, IsCheckpoint, Cartridge.Verified);
-        return Bundle.Of(header with { Block = progress.Blocks[index], LastCheckpoint = LastCheckpoint }, Bundles[index]);
+        header = header with { Block = progress.Blocks[index], LastCheckpoint = LastCheckpoint };
+        return Bundle.Of(header, Bundles[index]);
     }
 }

@@ -84,7 +84,8 @@ public sealed class MountedTape(TapeDrive drive, MediumState medium, TimeProvide
         if (Content == TapeContent.Unreadable)
         {
             throw new TapeException(
-                TapeFault.Medium, $"The drive {drive.Name} cannot read the label of {expected.Barcode}. Clean the drive.")
+                TapeFault.Medium,
+                $"The drive {drive.Name} cannot read the label of {expected.Barcode}. Clean the drive.")
             {
                 IsOfLabel = true,
             };

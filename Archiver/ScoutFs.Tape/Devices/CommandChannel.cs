@@ -14,6 +14,7 @@ internal sealed class CommandChannel(IScsiDevice device)
     public static readonly TimeSpan QueryTimeout = TimeSpan.FromMinutes(5);
 
     private const int MaxAttentions = 32;
+    private const int LunsChanged = 0x3f0e;
 
     /// <summary>Set by a unit attention, a wait or a transport failure, until the caller clears it.</summary>
     public bool HasChanged { get; set; }
@@ -33,7 +34,9 @@ internal sealed class CommandChannel(IScsiDevice device)
         return at + 2 <= end && (mode[at] & 0x3f) == code ? mode[(at + 2)..end] : [];
     }
 
-    /// <summary>Sends a command once.</summary>
+    /// <summary>Has a command executed at most once.</summary>
+    /// <remarks>A target declines one command to each of its devices when another device has come or gone. That moves
+    /// no tape, and a reset has a unit attention of its own.</remarks>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<Response> SendAsync(
         string name, byte[] cdb, TimeSpan timeout, ReadOnlyMemory<byte> dataOut = default,
@@ -43,6 +46,8 @@ internal sealed class CommandChannel(IScsiDevice device)
         try
         {
             response = new Response(name, await device.ExecuteAsync(cdb, dataOut, dataIn, timeout));
+            if (response is { Key: SenseKey.UnitAttention, Code: LunsChanged })
+                response = new Response(name, await device.ExecuteAsync(cdb, dataOut, dataIn, timeout));
         }
         catch (TapeException error)
         {

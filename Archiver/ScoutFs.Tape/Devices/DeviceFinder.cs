@@ -82,6 +82,10 @@ public static class DeviceFinder
         byte[] standard = await channel.QueryAsync("INQUIRY", [0x12, 0, 0, 0, 36, 0], 36);
         if (standard.Length < 32)
             throw channel.Malformed("INQUIRY");
+
+        // A target gives this answer for a drive that has failed or was pulled.
+        if (standard[0] >> 5 != 0)
+            throw Failure(TapeFault.Device, $"{path} is not connected (type {standard[0]:x2}h). Check its power.");
         if (standard[0] is not (Drive or Changer))
             throw Failure(TapeFault.Refused, $"{path} is not a tape drive or changer (type {standard[0]:x2}h).");
         byte[] page = await channel.QueryAsync("INQUIRY", [0x12, 1, SerialPage, 0, 252, 0], 252);

@@ -49,8 +49,7 @@ internal sealed class DriveQueue(IEnumerable<DriveBay> bays, FailureEvidence evi
             return _bays.Exists(bay => MayUse(bay, request) && (!mustWork || Works(bay, request)));
     }
 
-    /// <summary>Whether a drive is left that may read what another cannot. One recent failure does not rule it out.
-    /// </summary>
+    /// <summary>Whether a drive is left for a second opinion. One recent failure does not rule it out.</summary>
     public bool HasWitness(DriveRequest request)
     {
         lock (_lock)

@@ -13,6 +13,7 @@ internal sealed class FailureEvidence(TimeProvider time)
 {
     // A cartridge that two drives cannot read at so many places is damaged. Further opinions would cost a mount each.
     private const int MaxConfirmed = 3;
+    private const int MaxUnwritten = 3;
 
     private static readonly TimeSpan Lifetime = TimeSpan.FromHours(1);
 
@@ -41,6 +42,12 @@ internal sealed class FailureEvidence(TimeProvider time)
             _ = _failures.RemoveAll(one => (one.Bay, one.Barcode) == (bay, request.Barcode)
                 || time.GetElapsedTime(one.At) > 24 * Lifetime);
             _failures.Add(new(bay, request.Barcode, request.Kind, cause, time.GetTimestamp()));
+
+            // A success would have attributed these.
+            if (cause.Fault == TapeFault.Medium && request.Kind == TurnKind.Write && _failures.Count(
+                    one => one is { Kind: TurnKind.Write, Cause.Fault: TapeFault.Medium } && one.Bay == bay)
+                == MaxUnwritten)
+                bay.NoteFailure($"It has failed to write to {MaxUnwritten} cartridges in a row: {cause.Message}");
         }
     }
 

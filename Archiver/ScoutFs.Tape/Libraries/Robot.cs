@@ -58,7 +58,9 @@ internal sealed class Robot(IScsiDevice device, IReadOnlyList<DriveBay> bays, Ti
         if (isThere && await drive.TryLoadAsync() && await bay.MountAsync(end) is not null)
             return false;
 
+        // The unload may have met a failure, which closes the drive.
         await UnloadAsync(bay, end);
+        drive = await bay.ClaimAsync();
         await WithArmAsync(
             async () =>
             {

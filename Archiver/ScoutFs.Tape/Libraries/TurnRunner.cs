@@ -76,7 +76,7 @@ internal sealed class TurnRunner(
         // Two drives are enough to tell whether the cartridge or the robot is at fault.
         bool isOfPair = failure.Fault is TapeFault.Medium or TapeFault.Library;
         var next = request with { Tried = [.. request.Tried, bay] };
-        if ((!isOfPair || ++_doubtCount == 1) && queue.HasDrive(next, mustWork: isOfPair))
+        if (isOfPair ? ++_doubtCount == 1 && queue.HasWitness(next) : queue.HasDrive(next, mustWork: false))
             return next;
 
         // No other drive could give an opinion, so that of the first one counts.
@@ -104,7 +104,8 @@ internal sealed class TurnRunner(
         try
         {
             failure = await bay.TryAsync(
-                () => lent is null ? WorkAsync(bay, request, end) : LendAsync(bay, lent, end), isLent: lent is not null);
+                () => lent is null ? WorkAsync(bay, request, end) : LendAsync(bay, lent, end),
+                isLent: lent is not null);
         }
         finally
         {
@@ -145,7 +146,8 @@ internal sealed class TurnRunner(
         if (robot is not null && await robot.LoadAsync(bay, Barcode, end))
         {
             Mounted?.Invoke();
-            bay.Health = bay.Health with { MountSeconds = Math.Round(access.Time.GetElapsedTime(start).TotalSeconds, 2) };
+            double seconds = access.Time.GetElapsedTime(start).TotalSeconds;
+            bay.Health = bay.Health with { MountSeconds = Math.Round(seconds, 2) };
         }
 
         try

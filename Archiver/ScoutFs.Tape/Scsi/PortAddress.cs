@@ -14,7 +14,8 @@ namespace ScoutFs.Tape.Scsi;
 internal sealed partial record PortAddress(string Port, byte Bus, byte Target, byte Lun)
 {
     [GeneratedRegex(
-        @"^(\\\\[.?]\\Scsi[0-9]+:)([0-9]+):([0-9]+):([0-9]+)\z", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+        @"^(\\\\[.?]\\Scsi[0-9]+:)([0-9]+):([0-9]+):([0-9]+)\z",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex Syntax { get; }
 
     /// <summary>Parses a path; null if it has another form.</summary>

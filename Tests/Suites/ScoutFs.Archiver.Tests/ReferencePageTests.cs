@@ -171,6 +171,10 @@ internal sealed partial class ReferencePageTests
             null),
         ($"{group}.tape.cacheSize", "File data in the cache above which data that is on tape is evicted.", "`1T`"),
         ($"{group}.tape.delaySeconds", "How long data waits for more before it is written to tape.", "`900`"),
+        ($"{group}.tape.maxWriters", "The most drives that write at a time. The others stay free.", "all"),
+        ($"{group}.tape.verifyDays", "How often `run` verifies each cartridge in the library; 0: never.", "`365`"),
+        ($"{group}.tape.scratch", "Patterns of barcodes, such as `A*`. The mover labels such a cartridge when it needs "
+            + "one, if it is blank.", null),
         ($"{group}.tape.keepDriveKeys", "Keeps encryption keys that you load into the drives.", "`false`"),
     ];
 

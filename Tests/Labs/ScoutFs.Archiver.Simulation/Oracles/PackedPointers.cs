@@ -36,7 +36,11 @@ internal static class PackedPointers
     private static string? Follow(SimStore cache, string? version)
     {
         while (version is not null && cache[$"tape/tombstones/{version[..6]}/{version}"] is { } tombstone)
-            version = Encoding.UTF8.GetString(tombstone.Stored).Split('\n') is [_, var line, _] ? line.Split(' ')[2] : null;
+        {
+            string[] lines = Encoding.UTF8.GetString(tombstone.Stored).Split('\n');
+            version = lines is [_, var successor, _] ? successor.Split(' ')[2] : null;
+        }
+
         return version;
     }
 

@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Simulation.Devices;
 using ScoutFs.Archiver.Simulation.Hosts;
 using ScoutFs.Archiver.Simulation.Models;
+using ScoutFs.Archiver.Simulation.Oracles;
 using static ScoutFs.Archiver.Simulation.TapeWorkloads.TapeAdministrator;
 
 namespace ScoutFs.Archiver.Simulation.TapeWorkloads;
@@ -18,6 +19,8 @@ internal sealed class IndexCases(TapeAdministrator admin) : TapeHistory(admin)
     private static readonly TapeLayout Packing = new() { PackCount = 1, Delay = TimeSpan.FromDays(1) };
 
     private string RunKey => Cache.List("tape/runs/").Last(one => one.Key[^1] == 'n').Key;
+
+    private SimStore Objects => new TapeObjects(Cache, Admin.Guarantees).Read();
 
     public static IEnumerable<TapeCase> List(int every) =>
     [
@@ -73,7 +76,8 @@ internal sealed class IndexCases(TapeAdministrator admin) : TapeHistory(admin)
         }
 
         string[] folders = ["tape/pointers/", "tape/places/0", "tape/resident/", "tape/indexes/", "tape/tombstones/"];
-        Require(!folders.SelectMany(Cache.List).Any(), "a record keeps its file", folders.SelectMany(Cache.List).Count());
+        string? left = folders.SelectMany(Cache.List).FirstOrDefault().Key;
+        Require(left is null, "a record keeps its file", left);
         Require(Cache.List("tape/runs/").Count() is > 1 and <= 5, "the runs are not merged");
         _ = await ExpectAsync(0, "verify");
         _ = await ExpectAsync(0, "tape list --usage");
@@ -88,14 +92,15 @@ internal sealed class IndexCases(TapeAdministrator admin) : TapeHistory(admin)
         _ = await QueueAsync(1);
         await FlushTwiceAsync();
         var file = Admin.Volume.Find("new1")!;
-        Admin.Volume.Unlink(file.Ino, SimVolume.Root, "new1");
+        Require(Objects[file.Tag!.Copy!.Key] is not null, "a packed copy is missing");
+        Admin.Files.Write("new1", HugeBytes);
         _ = await ExpectAsync(0, "run --once");
         World.Scheduler.Now += TimeSpan.FromDays(3);
         _ = await ExpectAsync(0, "clean --trust-clock");
-        Require(Cache.Data[file.Tag!.Copy!.Key] is null, "the copy of a deleted file stays");
+        Require(Objects[file.Tag.Copy.Key] is null, "an expired copy stays");
         await FlushTwiceAsync();
         await Admin.RecoverAsync(Cache);
-        Require(Cache.Data[file.Tag.Copy.Key] is null, "a recovery brings a deleted copy back");
+        Require(Objects[file.Tag.Copy.Key] is null, "a recovery brings a deleted copy back");
         _ = await ExpectAsync(0, "recall ~");
     }
 
@@ -112,7 +117,7 @@ internal sealed class IndexCases(TapeAdministrator admin) : TapeHistory(admin)
         _ = await ExpectAsync(0, $"tape repack {First}");
         Require(oldest.Objects.Count == files, "a full cartridge takes data after a recovery");
         _ = await ExpectAsync(0, $"tape reuse {First}");
-        await EndAsync();
+        await Admin.RebuildAsync(Cache);
     }
 
     // The second cartridge has a checkpoint for which the first is full. Only a label shows that there is a later one.
@@ -179,7 +184,7 @@ internal sealed class IndexCases(TapeAdministrator admin) : TapeHistory(admin)
                 command);
         }
 
-        Require(!Cache.Objects.Keys.Any(one => one.Contains("/damaged/", StringComparison.Ordinal)), "copies are blamed");
+        _ = await ExpectAsync(0, "verify");
         await EndAsync();
     }
 
@@ -207,8 +212,9 @@ internal sealed class IndexCases(TapeAdministrator admin) : TapeHistory(admin)
         _ = await QueueAsync();
         await FlushTwiceAsync();
         List<Operation> seeks = [];
-        Observe(call => seeks.AddRange(call.Task.Operation is Operation.Space or Operation.Locate ? [call.Task.Operation] : []));
+        Observe(call => seeks.Add(call.Task.Operation));
         _ = await ExpectAsync(0, "recall ~new2");
+        _ = seeks.RemoveAll(one => one is not (Operation.Space or Operation.Locate));
         Require(seeks is [Operation.Locate], "a recall needs more than one seek", string.Join(' ', seeks));
     }
 
@@ -217,7 +223,7 @@ internal sealed class IndexCases(TapeAdministrator admin) : TapeHistory(admin)
         await BeginAsync(null, Quirks.Crc32C);
         _ = await QueueAsync();
         Observe(call => Require(
-            call.Task.Operation != Operation.Write || Drive.HasBlockProtection, "a block is written without a checksum"));
+            call.Task.Operation != Operation.Write || Drive.HasBlockProtection, "a block has no checksum"));
         _ = await ExpectAsync(0, "tape flush");
         Require(!Drive.HasBlockProtection, "other programs cannot write after a flush");
         _ = await QueueAsync();
@@ -240,16 +246,16 @@ internal sealed class IndexCases(TapeAdministrator admin) : TapeHistory(admin)
     private async Task ReplaceMeanwhileAsync(int call, bool isDeleted)
     {
         int start = await PrepareRaceAsync();
-        string key = Cache.List(SimStore.Pointers).First(one => one.Key.EndsWith(".gz", StringComparison.Ordinal))
+        string key = Cache.List(SimStore.Pointers).First(one => one.Key.EndsWith(".map", StringComparison.Ordinal))
             .Key[SimStore.Pointers.Length..];
-        byte[] bytes = Cache.Data[key]!.Stored;
+        byte[] bytes = Objects[key]!.Stored;
         var flush = await Admin.RunAsync("tape flush", null, (start + call, Fault.Pause));
         await RewriteAsync(key, bytes, isDeleted);
         string version = Encoding.UTF8.GetString(Cache[SimStore.Pointers + key]!.Stored).Split(' ')[2];
         await Admin.DrainAsync();
         await FlushTwiceAsync();
         Require(
-            Admin.Guarantees.MembersOf(Cache).Any(member => member.Version == version) && Cache.Data[key] is not null,
+            Admin.Guarantees.MembersOf(Cache).Any(member => member.Version == version) && Objects[key] is not null,
             "packing has lost a write",
             flush);
         _ = await ExpectAsync(0, "recall ~");

@@ -52,7 +52,8 @@ internal sealed class ScaleFigures(TapeAdministrator admin, Action<string> print
         await RunAsync("tape flush");
         await RunAsync("tape flush --evict");
         string[] folders = ["runs/", "pointers/", "places/0", "tombstones/", "indexes/", "resident/"];
-        long bytes = folders.SelectMany(folder => Cache.List($"tape/{folder}")).Sum(one => one.Value.Stored.Length + 4096L);
+        long bytes = folders.SelectMany(folder => Cache.List($"tape/{folder}"))
+            .Sum(one => one.Value.Stored.Length + 4096L);
         long perObject = bytes / (cartridgeCount * objectCount);
 
         World.RestoreBackup(new SimStore(Cache.Name));
@@ -72,16 +73,18 @@ internal sealed class ScaleFigures(TapeAdministrator admin, Action<string> print
             + $"from a lost cache to the first recall; {perObject} bytes of records for each object");
         Require(mounts < 100 && time < TimeSpan.FromHours(24), "a recovery takes too long");
         Require(perObject <= 200, "the records are too large");
-        Require(Cache.Data.Objects.Count > 0 && admin.Volume.Files.All(file => file.Offline == 0), "no file is recalled");
+        Require(admin.Volume.Files.All(file => file.Offline == 0), "no file is recalled");
 
         void Fill(TapeLabel label, CheckpointLink checkpoint)
         {
             var header = new BundleHeader(1, label, 0, label.Sequence, false, []) { LastCheckpoint = checkpoint };
-            var bundle = Bundle.Of(header with { File = 1, Block = 2 }, [.. Enumerable.Range(0, objectCount).Select(NewEntry)]);
+            var entries = Enumerable.Range(0, objectCount).Select(NewEntry).ToList();
+            var bundle = Bundle.Of(header with { File = 1, Block = 2 }, entries);
             var cartridge = admin.Buy(Cache, label.Barcode);
             Append(cartridge, Bundle.Of(header, []));
             Append(cartridge, bundle);
-            var record = new Cartridge(label, CartridgeState.Full, [[1, 1]]) { LastFile = 1, Sequence = label.Sequence };
+            var record = first with { Label = label, State = CartridgeState.Full, Verified = [[1, 1]], LastFile = 1 };
+            record = record with { Checkpoint = null };
             Put(TapeKeys.Cartridges + label.Barcode, JsonSerializer.Serialize(record, TapeJson.Default.Cartridge));
             Put($"{TapeKeys.IndexesOf(label)}1", bundle.Index);
             foreach (var member in bundle.Members)

@@ -236,7 +236,7 @@ internal sealed partial class TapeAdministrator(World world)
     {
         ResetOrphanedDrives();
         string output = string.Join('\n', failed.Job.Output);
-        if (Prints(failed, "is stuck") || Prints(failed, "disabled drive"))
+        if (Prints(failed, "is stuck") || Prints(failed, "disabled drive") || Prints(failed, "is in the drive"))
             EmptyBrokenDrives();
         foreach (var store in Stores)
         {

@@ -49,7 +49,8 @@ internal sealed class TapeFigures(TapeAdministrator admin, Action<string> print)
         TapeCase Case(string name, Func<TapeFigures, Task> run) =>
             new(name, admin => run(new(admin, PrinterOf(name))));
 
-        TapeCase Scale(string name, Func<ScaleFigures, Task> run) => new(name, admin => run(new(admin, PrinterOf(name))));
+        TapeCase Scale(string name, Func<ScaleFigures, Task> run) =>
+            new(name, admin => run(new(admin, PrinterOf(name))));
 
         Action<string> PrinterOf(string name) => text => output.WriteLine($"{name} (simulated): {text}");
     }

@@ -37,6 +37,7 @@ internal sealed class TapeSteps(World world, SeededRun run, SimStore store)
         store.Tape = new TapeSettings(Room.Changer.Path, [.. Room.Drives.Select(drive => drive.Path)])
         {
             Delay = TimeSpan.FromSeconds(5),
+            PackCount = Choices.Pick(1, 3, 1000),
         };
         store.Assemble = new TapeObjects(store, _admin.Guarantees).Read;
     }

@@ -15,7 +15,7 @@ internal sealed class ProcessIdentityTests
         if (!OperatingSystem.IsLinux())
             return;
         using var parent = Process.Start(
-            new ProcessStartInfo("sh", ["-c", "sleep 0.2 & echo $!; exec sleep 20"]) { RedirectStandardOutput = true })!;
+            new ProcessStartInfo("sh", ["-c", "sleep 0.2 & echo $!; exec sleep 9"]) { RedirectStandardOutput = true })!;
         int child = int.Parse(parent.StandardOutput.ReadLine()!, CultureInfo.InvariantCulture);
         Assert.That(() => ProcessIdentity.Current.HasExited(child), Is.True.After(10_000, 50));
         parent.Kill();

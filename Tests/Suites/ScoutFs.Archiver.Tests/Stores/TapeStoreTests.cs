@@ -4,6 +4,7 @@ using System.IO;
 using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.TapeStores;
@@ -77,6 +78,21 @@ internal sealed class TapeStoreTests
 
         Assert.That(failure is StoreException { IsCold: true }, Is.EqualTo(isTrusted));
         Assert.That(await _cache.IsCachedAsync(entry, default), Is.Not.EqualTo(isTrusted));
+    }
+
+    [Test]
+    public async Task LargeCachedObject_Damaged_IsCheckedOnlyWhenItsReaderRetries()
+    {
+        await _store.WriteTextAsync(Key, new string('a', (int)ContentsPiece.MaxBytes + 1), default);
+        var entry = await PlaceAsync(Key, CartridgeState.Full);
+        _ = await _cache.WriteAsync(TapeKeys.BytesOf(entry), new string('b', (int)entry.Bytes), default);
+
+        var first = await Attempt.OnStoreAsync(() => RepeatableRead.RunAsync(isFirst: true, ReadAsync));
+        var second = await Attempt.OnStoreAsync(() => RepeatableRead.RunAsync(isFirst: false, ReadAsync));
+
+        Assert.That((first, second is StoreException { IsCold: true }), Is.EqualTo((default(Exception), true)));
+
+        async Task ReadAsync() => await (await _store.OpenAsync(Key, 0, 1, default)).DisposeAsync();
     }
 
     [Test]

@@ -21,7 +21,7 @@ internal sealed class DeviceFinderTests
     }
 
     [TestCase("/00", "not a tape drive or changer")]
-    [TestCase("/21", "not a tape drive or changer")]
+    [TestCase("/21", "is not connected")]
     [TestCase("/08", "is a changer, not a tape drive")]
     [TestCase("OTHER", "has the serial number \"OTHER\"")]
     public async Task Open_NoDrive_IsRefusedAndClosed(string name, string message)

@@ -9,8 +9,8 @@ namespace ScoutFs.Archiver.Tests.TapeDevices;
 internal sealed class SystemScsiBusTests
 {
     [Test]
-    public void List_ThisHost_HasOnlyTapeDevices() =>
-        Assert.That(new SystemScsiBus().List(), Is.All.Match(@"(?i)^(/dev/sg|\\\\\.\\(Tape|Changer))\d+$"));
+    public void List_ThisHost_HasOnlyTapeDevices() => Assert.That(
+        new SystemScsiBus().List(), Is.All.Match(@"(?i)^(/dev/sg|\\\\\.\\(Tape|Changer|Scsi\d+:\d+:\d+:))\d+$"));
 
     [Test]
     public async Task Open_RegularFile_IsRefused()

@@ -71,6 +71,14 @@ internal sealed class TapeChangerTests
     }
 
     [Test]
+    public void Parse_AlternateTagThatIsAnnouncedButAbsent_HasTheSerial()
+    {
+        byte[] page = Bytes(Page(4, Full(1, "A") + "02000004" + Hex("SN12")));
+        page[9] |= 0x40;
+        Assert.That(ElementStatus.Parse(page, ElementKind.Drive).Single().Element.Serial, Is.EqualTo("SN12"));
+    }
+
+    [Test]
     public void Parse_AnyByteChanged_DoesNotThrow()
     {
         byte[] page = Bytes(Page(4, Full(1, "A") + "02010002 4141", Full(2, "B") + "02010002 4242"));

@@ -72,11 +72,47 @@ internal sealed class TapeDriveTests
     [TestCase(0x07, 0x7401, TapeFault.Incompatible)]
     [TestCase(0x02, 0x3a00, TapeFault.NoMedium)]
     [TestCase(0x00, 0x0000, TapeFault.Device)]
+    [TestCase(0x04, 0x0900, TapeFault.Medium)]
+    [TestCase(0x02, 0x5300, TapeFault.Medium)]
+    [TestCase(0x04, 0x4400, TapeFault.Device)]
+    [TestCase(0x0b, 0x4b00, TapeFault.Device)]
     public async Task Read_ErrorAtTheBeginning_IsNotABlankTape(int key, int code, TapeFault fault)
     {
         var drive = Drive(Good, Sense(key, code));
         await drive.RewindAsync();
         await Assert.ThatAsync(() => drive.ReadAsync(new byte[16]).AsTask(), Fails(fault));
+    }
+
+    [Test]
+    public async Task Write_AfterAnotherDriveOfItsTargetHasGone_IsRepeatedButNotPastAReset()
+    {
+        Assert.That(await Drive(Sense(6, 0x3f0e), Good).WriteAsync(new byte[16]), Is.False);
+        await Assert.ThatAsync(
+            () => Drive(Sense(6, 0x3f0e), Reset).WriteAsync(new byte[16]).AsTask(), Fails(TapeFault.Reset));
+    }
+
+    [Test]
+    public async Task Read_VoidTape_IsBlank()
+    {
+        var drive = Drive(Good, Sense(8, 0x1401));
+        await drive.RewindAsync();
+        Assert.That(await drive.ReadAsync(new byte[16]), Is.EqualTo(ReadOutcome.EndOfData));
+    }
+
+    [Test]
+    public async Task Load_EmptyDriveThatReportsACorruptFormat_IsEmpty() =>
+        Assert.That(await Drive(Sense(2, 0x3100)).TryLoadAsync(), Is.False);
+
+    // RFC 3720 gives this checksum for 32 bytes of zeros, in the order in which they are sent.
+    [Test]
+    public async Task Write_WithBlockProtection_AppendsTheCrc32C()
+    {
+        static Step Page(string fields) => Returns($"23001000 4af0001c {fields}".PadRight(74, '0'));
+        using var device = new ScriptedDevice(Page("000000"), Good, Page("020480"), Good);
+        var drive = Drive(device);
+        await drive.ProtectWritesAsync();
+        _ = await drive.WriteAsync(new byte[32]);
+        Assert.That(device.Parameters[^1], Is.EqualTo(new string('0', 64) + "aa36918a"));
     }
 
     [Test]
@@ -114,6 +150,9 @@ internal sealed class TapeDriveTests
     [TestCase(0x43, 0x0c00, TapeFault.Medium)]
     [TestCase(0x07, 0x2700, TapeFault.Protected)]
     [TestCase(0x07, 0x300c, TapeFault.Protected)]
+    [TestCase(0x07, 0x3005, TapeFault.Incompatible)]
+    [TestCase(0x07, 0x2702, TapeFault.Device)]
+    [TestCase(0x04, 0x1001, TapeFault.Reset)]
     public Task Write_WithTheBlockLeftOver_Fails(int key, int code, TapeFault fault) =>
         Assert.ThatAsync(() => Drive(Sense(key, code, 16)).WriteAsync(new byte[16]).AsTask(), Fails(fault));
 

@@ -1,4 +1,4 @@
-# The tape tutorial.
+# The tape tutorial, and the guides on its library.
 boot node1
 install -D -t "$LAB/lib/scoutfs" "$SOURCES/Installer/Tape/virtual-library"
 on node1 "mount -t overlay -o 'lowerdir=$LAB/lib:/usr/lib' lib /usr/lib"
@@ -11,4 +11,12 @@ grep -q TAPE01L8 "$LAB/output"
 on node1 "scoutfs stat /mnt/archive/numbers | grep -x 'online_blocks *0'; ! grep -rqx 999999 /mnt/cache"
 manual tutorials/archive-to-tape "4. Recall it"
 on node1 "seq 1000000 | cmp - /mnt/archive/numbers"
+manual how-to/set-up-tape "Test the library"
+manual how-to/set-up-tape "Label cartridges"
+manual how-to/use-tape "Send cartridges off site"
+manual how-to/use-tape "Replace a failed drive"
+manual how-to/use-tape "Maintain cartridges"
+on node1 "scoutfs-archiver release /mnt/archive/numbers && rm -r /mnt/cache/*"
+manual how-to/use-tape "Recover a lost cache"
+on node1 "scoutfs-archiver recall /mnt/archive/numbers && seq 1000000 | cmp - /mnt/archive/numbers"
 manual tutorials/archive-to-tape "5. Stop the library"
