@@ -107,7 +107,7 @@ internal sealed class CacheRecovery(TapePool pool)
         string names = string.Join(", ", missing.Select(one => one.Barcode));
         if (missing.Count > 0)
             gaps.Add($"These cartridges were not read, or not to their end: {names}.");
-        if ((isPartial || gaps is []) && await RestorePartsAsync(checkpoint?.Parts ?? [], end) is { } fault)
+        if ((isPartial || gaps is []) && await RestorePartsAsync(checkpoint, end) is { } fault)
             gaps.Add(fault);
         if (gaps.Count > 0 && !isPartial)
         {
@@ -164,6 +164,16 @@ internal sealed class CacheRecovery(TapePool pool)
         foreach (var old in known.ExceptBy([.. missing.Select(one => one.Barcode)], one => one.Barcode))
         {
             var now = scanned.Find(one => one.Barcode == old.Barcode && one.Label.Sequence >= old.Label.Sequence);
+
+            // The record is from the index of an earlier checkpoint, and the cartridge was repacked since.
+            if (scanned.Find(one => one.Barcode == old.Barcode) is { State: CartridgeState.Full } stale
+                && (now is null || old.State == CartridgeState.Empty) && pool.Library.Has(old.Barcode))
+            {
+                var unscanned = stale with { State = CartridgeState.Unscanned };
+                missing.Add(await pool.UpdateAsync(old.Barcode, _ => unscanned, end));
+                continue;
+            }
+
             var state = old.State == CartridgeState.Full ? old.State : CartridgeState.Closed;
             if (now?.Label == old.Label && old.State != CartridgeState.Open)
                 _ = await pool.UpdateAsync(old.Barcode, one => Inherit(one.Close(state, old.Note)), end);
@@ -188,13 +198,15 @@ internal sealed class CacheRecovery(TapePool pool)
         };
     }
 
-    private async Task<string?> RestorePartsAsync(IEnumerable<string> parts, CancellationToken end)
+    private async Task<string?> RestorePartsAsync(TapeCheckpoint? checkpoint, CancellationToken end)
     {
         var left = new List<TapePlace?>();
-        foreach (string part in parts)
+        foreach (string part in checkpoint?.Parts ?? [])
         {
-            if (!await Cache.HasAsync(part, end))
-                left.Add(await Cache.FindPlaceAsync(TapeKeys.PartOf(part), end));
+            if (await Cache.HasAsync(part, end))
+                continue;
+            left.Add(await Cache.FindPlaceAsync(TapeKeys.PartOf(part), end)
+                ?? checkpoint!.Places?.FirstOrDefault(place => place.Member.Entry.Key == part));
         }
 
         var byCartridge = left.OfType<TapePlace>().ToLookup(place => place.Barcode);

@@ -3,7 +3,6 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.TapeStores;
 using ScoutFs.Platform.Text;
 using ScoutFs.Tape.Cartridges;

@@ -92,21 +92,23 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
         var state = cartridge.State switch
         {
             CartridgeState.Full or CartridgeState.Draining or CartridgeState.Empty => cartridge.State,
-            CartridgeState.Closed or CartridgeState.Suspect when !isThorough => cartridge.State,
+            CartridgeState.Closed or CartridgeState.Suspect when !isThorough || IsBackground => cartridge.State,
             _ => _hasFaults || cartridge.IsSealed ? CartridgeState.Closed : CartridgeState.Open,
         };
         _ = await pool.UpdateAsync(
             barcode,
             one => _found with
             {
-                State = state,
+                // A recall may have closed it meanwhile.
+                State = one.State == cartridge.State ? state : one.State,
                 VerifiedAt = isThorough ? pool.Time.GetUtcNow() : one.VerifiedAt,
                 HadReadError = one.HadReadError || _found.HadReadError,
                 UnknownFiles = unaccounted is [] ? null : unaccounted,
                 Sequence = Math.Max(one.Sequence, _found.Sequence),
                 IsDamaged = lostCount > 0 || (!isThorough && one.IsDamaged),
                 Note = _hasFaults ? "It has missing, foreign or unreadable files."
-                    : (isThorough && !one.IsSealed) || state != cartridge.State ? null
+                    : one.State != cartridge.State ? one.Note
+                    : (isThorough && !IsBackground && !one.IsSealed) || state != cartridge.State ? null
                     : one.Note,
             },
             end);

@@ -16,7 +16,8 @@ namespace ScoutFs.Archiver.TapeMoving;
 /// </summary>
 /// <remarks>Each header, even that of a label, names the last checkpoint before it. The successor of a checkpoint goes
 /// to a cartridge that the checkpoint does not list as full. So a checkpoint is the last if the ends of all those
-/// cartridges name no later one.</remarks>
+/// cartridges name no later one. If one of them may be missing, the labels of the full cartridges are read too,
+/// because those may have been reused since.</remarks>
 internal sealed class CheckpointSearch(TapePool pool)
 {
     private readonly Lock _lock = new();
@@ -26,6 +27,8 @@ internal sealed class CheckpointSearch(TapePool pool)
     // All guarded by _lock. The IDs of the stores that have this one's name.
     private readonly HashSet<string> _stores = [];
     private CheckpointLink? _newest;
+    private long _lastSequence;
+    private bool _hasFailed;
     private (BundleHeader Header, TapeCheckpoint Checkpoint)? _best;
 
     private long BestSequence => _best?.Header.Sequence ?? 0;
@@ -38,10 +41,11 @@ internal sealed class CheckpointSearch(TapePool pool)
         while (_stores.Count < 2 && ChooseRound(all) is [_, ..] round)
         {
             // The scan that follows reports a cartridge that fails.
-            await Task.WhenAll(round.Select(visit => Task.Run(
-                () => Attempt.CatchAsync(() => pool.Library.UseAsync(visit.Barcode, "searching", visit.Work, end),
-                    TapePool.IsFailure),
+            var failures = await Task.WhenAll(round.Select(visit => Task.Run(
+                () => Attempt.CatchAsync(
+                    () => pool.Library.UseAsync(visit.Barcode, "searching", visit.Work, end), TapePool.IsFailure),
                 end)));
+            _hasFailed |= failures.Any(failure => failure is not null);
         }
 
         return _stores.Count == 1 && !(_newest?.Sequence > BestSequence) ? _best : null;
@@ -56,7 +60,10 @@ internal sealed class CheckpointSearch(TapePool pool)
             var states = _best?.Checkpoint is { Index: not null } known && !(_newest?.Sequence > BestSequence)
                 ? known.Cartridges.ToDictionary(one => one.Barcode, one => (CartridgeState?)one.State)
                 : [];
-            var chosen = barcodes.Except(_examined).Where(one => states.GetValueOrDefault(one) != CartridgeState.Full)
+            bool isInDoubt = _hasFailed || _lastSequence > BestSequence
+                || states.Any(one => one.Value == CartridgeState.Open && !barcodes.Contains(one.Key));
+            var left = barcodes.Except(_examined).ToLookup(one => states.GetValueOrDefault(one) == CartridgeState.Full);
+            var chosen = left[isInDoubt && !left.Contains(false)]
                 .OrderBy(one => (!pool.Library.IsLoaded(one), states.GetValueOrDefault(one) != CartridgeState.Open))
                 .Take(Math.Max(1, pool.Library.LocalCount)).ToList();
             _examined.UnionWith(chosen);
@@ -69,7 +76,12 @@ internal sealed class CheckpointSearch(TapePool pool)
         if (tape.Label is not { IsOfTest: false } label || label.StoreName != pool.Name)
             return;
         lock (_lock)
+        {
             _ = _stores.Add(label.Store);
+            if (_best?.Checkpoint.Cartridges.Any(one => one.Label == label && one.State == CartridgeState.Full) == true)
+                return;
+        }
+
         int first = await tape.FindLateFileAsync();
         for (int file = first; await VisitAsync(tape, file, end); file++)
             end.ThrowIfCancellationRequested();
@@ -83,14 +95,17 @@ internal sealed class CheckpointSearch(TapePool pool)
         var header = bundle.Header;
         lock (_lock)
         {
+            _lastSequence = Math.Max(_lastSequence, header.Sequence);
             _newest = header.LastCheckpoint?.Sequence > (_newest?.Sequence ?? 0) ? header.LastCheckpoint : _newest;
             if (!header.Checkpoint || header.Sequence <= BestSequence)
                 return true;
         }
 
-        // It is the last member, so a torn bundle lacks it.
+        // A checkpoint counts only as a whole.
         using var text = new MemoryStream();
         if (bundle.Members is [.., { Entry.Key: TapeCheckpoint.Key } member]
+            && await bundle.Members.SkipLast(1).ToAsyncEnumerable()
+                .AllAsync(async (other, _) => await pool.VerifyAsync(tape, other, end), end)
             && await tape.TwiceAsync((file, member.Offset), () =>
             {
                 text.SetLength(0);

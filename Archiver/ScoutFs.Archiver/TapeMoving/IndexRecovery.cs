@@ -4,7 +4,6 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Primitives;
-using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.TapeStores;
 
 namespace ScoutFs.Archiver.TapeMoving;
@@ -61,7 +60,7 @@ internal sealed class IndexRecovery(TapePool pool) : IDisposable
         if (!await RestoreAsync(sources, end))
         {
             pool.Report.Warn("The index on tape cannot be read, so the recovery scans all cartridges.");
-            await DiscardAsync(empty, end);
+            await DiscardAsync(end);
             return;
         }
 
@@ -89,14 +88,14 @@ internal sealed class IndexRecovery(TapePool pool) : IDisposable
     {
         using var held = await _recovering.HoldAsync(end);
         if (await Cache.HasAsync(TapeKeys.Recovering, end) && await Cache.FindStoreIdAsync(end) is null
-            && await Cache.Index.ReadManifestAsync(end) is { Number: > 0, Runs: [] } empty)
-            await DiscardAsync(empty, end);
+            && await Cache.Index.ReadManifestAsync(end) is { Number: > 0, Runs: [] })
+            await DiscardAsync(end);
     }
 
     /// <inheritdoc/>
     public void Dispose() => _recovering.Dispose();
 
-    private async Task DiscardAsync(PlaceManifest empty, CancellationToken end)
+    private async Task DiscardAsync(CancellationToken end)
     {
         foreach (var cartridge in await Cache.ListCartridgesAsync(end))
             await Cache.DeleteAsync(TapeKeys.Cartridges + cartridge.Barcode, end);
@@ -104,7 +103,7 @@ internal sealed class IndexRecovery(TapePool pool) : IDisposable
             await Cache.DeleteAsync(key, end);
         await _runs.SweepAsync(end);
         await Cache.Medium.FlushAsync(end);
-        await Cache.DeleteAsync($"{TapeKeys.Runs}{empty.Number}", end);
+        await Cache.DeleteAsync($"{TapeKeys.Runs}{(await _runs.OpenAsync(end)).Number}", end);
         await Cache.Medium.FlushAsync(end);
     }
 

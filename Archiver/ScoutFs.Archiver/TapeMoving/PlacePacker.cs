@@ -154,7 +154,7 @@ internal sealed class PlacePacker(TapePool pool, TapeWriter writer) : IDisposabl
         var manifest = batch.Manifest with { Covered = covered ?? batch.Manifest.Covered };
         if (batch.Keys.Count + batch.Indexes.Count == 0 && covered is null)
             return batch;
-        var run = await RunWriter.WriteAsync(Cache.Medium, records.ToAsyncEnumerable(), batch.Bytes, end);
+        var run = await _runs.WriteAsync(records.ToAsyncEnumerable(), batch.Bytes, end);
         manifest = await _runs.PublishAsync(manifest with { Runs = [run, .. manifest.Runs] }, end);
 
         await Parallel.ForEachAsync(

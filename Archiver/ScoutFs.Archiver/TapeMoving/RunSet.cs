@@ -23,6 +23,14 @@ internal sealed class RunSet(TapePool pool)
             ? found
             : await PublishAsync(PlaceManifest.None, end);
 
+    /// <summary>Writes a run and reads it back: it is the only copy of its records until the next flush.</summary>
+    public async Task<SortedRun> WriteAsync(IAsyncEnumerable<RunRecord> records, long bytes, CancellationToken end)
+    {
+        var run = await RunWriter.WriteAsync(Cache.Medium, records, bytes, end);
+        return await Cache.IsIntactAsync(run.Entry, end) ? run : throw new StoreException(
+            $"{Cache.Medium.Name} does not return {run.Key}, which was just written. Check its disk.");
+    }
+
     /// <summary>Makes a manifest durable as the successor of the one whose number it has.</summary>
     public async Task<PlaceManifest> PublishAsync(PlaceManifest changed, CancellationToken end)
     {
@@ -55,7 +63,7 @@ internal sealed class RunSet(TapePool pool)
                 || labels.Contains(ObjectKind.NamesOf(one.Record.Key)[0]))
             .Select(one => !one.Run.IsUnread || IsIndex(one.Record) ? one.Record
                 : one.Record with { Value = PackedKey.Parse(one.Record.Value, one.Run).ToBytes() });
-        var merged = await RunWriter.WriteAsync(Cache.Medium, records, bytes, end);
+        var merged = await WriteAsync(records, bytes, end);
         return await PublishAsync(manifest with { Runs = [merged, .. manifest.Runs.Skip(count)] }, end);
 
         static bool IsIndex(RunRecord record) => record.Key.StartsWith(TapeKeys.Indexes, StringComparison.Ordinal);
@@ -64,11 +72,14 @@ internal sealed class RunSet(TapePool pool)
     /// <summary>Whether <see cref="SweepAsync"/> has work.</summary>
     public async Task<bool> HasGarbageAsync(CancellationToken end) => await ListGarbageAsync(end) is not [];
 
-    /// <summary>Deletes the runs that the manifest does not name, and the earlier manifests.</summary>
+    /// <summary>Deletes the runs that the manifest does not name, and the earlier manifests. There must be one.
+    /// </summary>
     public async Task SweepAsync(CancellationToken end)
     {
+        // A paused mover may be about to publish one of these runs. That fails once its manifest's number is taken.
+        var manifest = await Cache.Index.ReadManifestAsync(end);
         var garbage = await ListGarbageAsync(end);
-        await Cache.Medium.FlushAsync(end);
+        _ = await PublishAsync(manifest, end);
         foreach (string key in garbage)
         {
             await Cache.DeleteAsync(TapeKeys.PlaceOf(TapeKeys.VersionOfPart(key)), end);

@@ -18,7 +18,11 @@ internal sealed class PlaceIndex(IObjectStore medium)
     /// <summary>The keys of runs end in this. The other objects in their folder are manifests.</summary>
     public const string RunEnding = ".run";
 
-    private volatile PlaceManifest _known = PlaceManifest.None;
+    // The last manifest, and the listing that led to it. After a power failure, its number may be used again.
+    private volatile Tuple<PlaceManifest, List<string>> _known = new(PlaceManifest.None, []);
+
+    /// <summary>The manifest that was read last.</summary>
+    public PlaceManifest Known => _known.Item1;
 
     /// <summary>Reads the runs.</summary>
     public RunReader Runs { get; } = new(medium);
@@ -32,15 +36,17 @@ internal sealed class PlaceIndex(IObjectStore medium)
     {
         for (long tried = -1; ;)
         {
-            var (known, names) = (_known, await medium.ListNamesAsync(TapeKeys.Runs, end));
+            var (known, listed) = _known;
+            var names = await medium.ListNamesAsync(TapeKeys.Runs, end);
+            names.Sort(StringComparer.Ordinal);
+            if (names.SequenceEqual(listed))
+                return known;
             long number = names.Select(NumberOf).DefaultIfEmpty().Max();
             if (number == 0 && !names.Exists(name => name.EndsWith(RunEnding, StringComparison.Ordinal)))
-                return _known = PlaceManifest.None;
-            if (number > 0 && number == known.Number)
-                return known;
+                return (_known = new(PlaceManifest.None, names)).Item1;
             var found = await medium.TryReadJsonAsync($"{TapeKeys.Runs}{number}", TapeJson.Default.PlaceManifest, end);
             if (found?.Number == number)
-                return _known = found;
+                return (_known = new(found, names)).Item1;
 
             // The mover may have replaced it just now.
             tried = number != tried ? number : throw new StoreException(
@@ -52,12 +58,12 @@ internal sealed class PlaceIndex(IObjectStore medium)
     /// <summary>Runs a lookup until the manifest that it has used is still current after it.</summary>
     public async Task<T> ReadAsync<T>(Func<PlaceManifest, Task<T>> lookUp, CancellationToken end)
     {
-        for (var manifest = _known; ;)
+        for (var manifest = Known; ;)
         {
             var lookup = lookUp(manifest);
             _ = await Attempt.OnStoreAsync(() => lookup);
             var current = await ReadManifestAsync(end);
-            if (current.Number == manifest.Number)
+            if (current.HasSameRuns(manifest))
                 return await lookup;
             manifest = current;
         }
@@ -98,7 +104,7 @@ internal sealed class PlaceIndex(IObjectStore medium)
 
             // A merge may have replaced a run.
             var current = await ReadManifestAsync(end);
-            if (current.Number == manifest.Number)
+            if (current.HasSameRuns(manifest))
                 _ = await step;
             manifest = current;
         }

@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Linq;
 
 namespace ScoutFs.Archiver.TapeStores;
 
@@ -11,6 +12,9 @@ internal sealed record PlaceManifest(
 {
     /// <summary>The state of a new cache.</summary>
     public static PlaceManifest None { get; } = new(0, [], new Dictionary<string, Coverage>());
+
+    /// <summary>Whether another state has the same records.</summary>
+    public bool HasSameRuns(PlaceManifest other) => Runs.SequenceEqual(other.Runs);
 
     /// <summary>The beginning of a cartridge.</summary>
     /// <param name="LastFile">Its last tape file.</param>

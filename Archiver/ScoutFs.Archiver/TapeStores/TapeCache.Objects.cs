@@ -88,15 +88,24 @@ internal sealed partial class TapeCache
     /// The version that it replaces is deleted, unless <paramref name="keepsOld"/> is set.</summary>
     public async Task<bool> PointAsync(BundleEntry entry, bool mayReplace, CancellationToken end, bool keepsOld = false)
     {
-        string key = TapeKeys.Pointers + entry.Key;
+        var (key, before) = (TapeKeys.Pointers + entry.Key, Index.Known);
         var (old, deleted) = await ResolveAsync(entry.Key, end);
         if (old is null || old == entry)
         {
             if (deleted is not null && deleted.Version != entry.Version)
                 await BuryAsync(deleted, end, entry);
-            if (await WriteAsync(key, entry.ToLine(), end, mayReplace: false))
-                return true;
-            old = await FindAsync(entry.Key, end);
+            if (!await WriteAsync(key, entry.ToLine(), end, mayReplace: false))
+            {
+                old = await FindAsync(entry.Key, end);
+            }
+            else
+            {
+                // The name may have been free only because another writer's pointer was packed meanwhile.
+                if ((await Index.ReadManifestAsync(end)).HasSameRuns(before)
+                    || (old = (await FollowAsync(entry.Key, end)).Current) is null || old.Version == entry.Version)
+                    return true;
+                await DeleteAsync(key, end);
+            }
         }
 
         // A lost object does not hold its key.
@@ -275,11 +284,14 @@ internal sealed partial class TapeCache
     ];
 
     // Deleted is the version with which the successors of a packed pointer end, if that has a tombstone.
-    private async Task<(BundleEntry? Current, BundleEntry? Deleted)> ResolveAsync(string key, CancellationToken end)
-    {
-        return await FindLooseAsync(key, end) is { } loose ? (loose, null) : await Index.ReadAsync(FollowAsync, end);
+    private async Task<(BundleEntry? Current, BundleEntry? Deleted)> ResolveAsync(string key, CancellationToken end) =>
+        await FindLooseAsync(key, end) is { } loose ? (loose, null) : await FollowAsync(key, end);
 
-        async Task<(BundleEntry?, BundleEntry?)> FollowAsync(PlaceManifest manifest)
+    private Task<(BundleEntry? Current, BundleEntry? Deleted)> FollowAsync(string key, CancellationToken end)
+    {
+        return Index.ReadAsync(LookUpAsync, end);
+
+        async Task<(BundleEntry?, BundleEntry?)> LookUpAsync(PlaceManifest manifest)
         {
             var entry = (await Index.FindKeyAsync(manifest, key, end))?.Current;
             for (int count = 0; entry is not null && count < MaxSuccessors; count++)

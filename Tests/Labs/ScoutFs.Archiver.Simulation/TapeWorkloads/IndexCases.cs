@@ -3,10 +3,12 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Text;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Simulation.Devices;
 using ScoutFs.Archiver.Simulation.Hosts;
 using ScoutFs.Archiver.Simulation.Models;
 using ScoutFs.Archiver.Simulation.Oracles;
+using ScoutFs.Archiver.Stores;
 using static ScoutFs.Archiver.Simulation.TapeWorkloads.TapeAdministrator;
 
 namespace ScoutFs.Archiver.Simulation.TapeWorkloads;
@@ -28,6 +30,8 @@ internal sealed class IndexCases(TapeAdministrator admin) : TapeHistory(admin)
         Case("16-index/deletions-stay", one => one.KeepDeletionsAsync()),
         Case("16-index/full-cartridges-are-not-scanned", one => one.SkipFullAsync()),
         Case("16-index/full-cartridge-was-reused", one => one.ReuseFullAsync()),
+        Case("16-index/link-is-absent", one => one.MissLinkAsync()),
+        Case("16-index/writer-is-paused", one => one.PauseWriterAsync()),
         Case("16-index/cartridge-is-absent", one => one.MissRunAsync()),
         Case("16-index/unreadable-on-tape", one => one.ScratchRunAsync()),
         Case("16-index/run-is-damaged", one => one.DamageRunAsync(isMissing: false)),
@@ -135,6 +139,50 @@ internal sealed class IndexCases(TapeAdministrator admin) : TapeHistory(admin)
         _ = await QueueAsync();
         await FlushTwiceAsync();
         await Admin.RebuildAsync(Cache);
+    }
+
+    // The only cartridge that leads from the second one to the reused first one is outside.
+    private async Task MissLinkAsync()
+    {
+        await FillAsync(Packing, 1);
+        Room[Second].WarningAt = Room[Second].Objects.Count + 1;
+        _ = await QueueAsync();
+        _ = await Admin.RunAsync("tape flush");
+        var link = Admin.Buy(Cache);
+        link.WarningAt = link.Capacity = Room[First].WarningAt = Room[First].Capacity = 1000;
+        foreach (string verb in (string[])[$"label {link.Barcode}", $"repack {First}", $"reuse {First}"])
+            _ = await ExpectAsync(0, $"tape {verb}");
+        _ = await ExpectAsync(0, $"tape close {link.Barcode}");
+        _ = await ExpectAsync(0, "tape flush");
+        _ = await ExpectAsync(0, $"tape export {link.Barcode}");
+        World.RestoreBackup(new SimStore(Cache.Name));
+        _ = Room.TryTakeOut(link);
+        _ = await ExpectAsync(1, "tape recover", link.Barcode);
+    }
+
+    // A writer finds a key free, and creates it only after another's version was packed.
+    private async Task PauseWriterAsync()
+    {
+        const string Key = "volumes/0000000000000001/contents/0/1.1";
+        await BeginAsync(Packing);
+        _ = await ExpectAsync(0, "tape flush");
+        bool? isCreated = null;
+        var late = new Invocation(World, Admin.Node, 0, ["verify"]) { Calls = [] };
+        late.Job.Start(async end =>
+        {
+            UniqueIds.Source.Value = World.Choices.NextGuid;
+            using var store = late.OpenStore(late.Settings.Store);
+            isCreated = await store.WriteAsync(Key, 1, [[1]], mayReplace: false, end);
+            return 0;
+        });
+        _ = await World.Scheduler.RunAsync(
+            TimeSpan.FromSeconds(5), () => late.Calls is [.., { Verb: "write", Key: SimStore.Pointers + Key }]);
+        late.Job.IsPaused = true;
+        await RewriteAsync(Key, [2]);
+        _ = await ExpectAsync(0, "tape flush");
+        late.Job.IsPaused = false;
+        await SucceedAsync(late);
+        Require(isCreated == false && Objects[Key]?.Bytes is [2], "a create-only write replaces an object");
     }
 
     private async Task MissRunAsync()

@@ -33,7 +33,8 @@ internal sealed class ScaleFigures(TapeAdministrator admin, Action<string> print
     /// </summary>
     /// <param name="cartridgeCount">The full cartridges, whose barcodes say nothing about their age.</param>
     /// <param name="objectCount">The objects on each.</param>
-    public async Task RecoverAsync(int cartridgeCount, int objectCount)
+    /// <param name="isInterrupted">The cache is lost during a flush, so all labels must be read.</param>
+    public async Task RecoverAsync(int cartridgeCount, int objectCount, bool isInterrupted = false)
     {
         await admin.InstallAsync(new()
         {
@@ -56,6 +57,14 @@ internal sealed class ScaleFigures(TapeAdministrator admin, Action<string> print
             .Sum(one => one.Value.Stored.Length + 4096L);
         long perObject = bytes / (cartridgeCount * objectCount);
 
+        if (isInterrupted)
+        {
+            var holder = Room[first.Barcode];
+            int file = holder.Objects.Count(one => one.IsFileMark);
+            long sequence = World.Scheduler.Now.ToUnixTimeMilliseconds();
+            Append(holder, Bundle.Of(new(1, first.Label, file, sequence, false, [[1, file - 1]]), []));
+        }
+
         World.RestoreBackup(new SimStore(Cache.Name));
         foreach (var loaded in Room.Drives.Select(drive => drive.Cartridge).OfType<SimCartridge>().ToList())
         {
@@ -71,7 +80,7 @@ internal sealed class ScaleFigures(TapeAdministrator admin, Action<string> print
         var time = World.Scheduler.Now - start;
         print($"{cartridgeCount} cartridges and {DriveCount} drives: {time.TotalHours:0.00} hours and {mounts} mounts "
             + $"from a lost cache to the first recall; {perObject} bytes of records for each object");
-        Require(mounts < 100 && time < TimeSpan.FromHours(24), "a recovery takes too long");
+        Require((isInterrupted || mounts < 100) && time < TimeSpan.FromHours(24), "a recovery takes too long");
         Require(perObject <= 200, "the records are too large");
         Require(admin.Volume.Files.All(file => file.Offline == 0), "no file is recalled");
 

@@ -37,6 +37,7 @@ internal sealed class TapeFigures(TapeAdministrator admin, Action<string> print)
             Case("small/calls", one => one.CountCallsAsync(1000)),
             Scale("small/recovery", one => one.RecoverAsync(30, 40)),
             Scale("full/recovery", one => one.RecoverAsync(1000, 20)),
+            Scale("full/recovery-interrupted", one => one.RecoverAsync(1000, 20, isInterrupted: true)),
             Case("full/stream-containers", one => one.StreamAsync(16 << 20, divisor: 1)),
             Case("full/stream-objects", one => one.StreamAsync(1 << 20, divisor: 1)),
             Case("full/sustained", one => one.SustainAsync(1, 1, minShare: 0.45)),

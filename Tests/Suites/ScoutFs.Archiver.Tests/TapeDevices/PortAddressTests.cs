@@ -33,7 +33,7 @@ internal sealed class PortAddressTests
             byte[] changed = [.. buses];
             changed[change / 256] = (byte)(change % 256);
             Assert.That(PortAddress.ListChangers("", changed), Has.Count.LessThan(100));
-            Assert.That(PortAddress.ListChangers("", buses[..(change / 256)]), Has.Count.LessThan(2));
+            Assert.That(PortAddress.ListChangers("", buses.AsSpan(0, change / 256)), Has.Count.LessThan(2));
         }
     }
 }
