@@ -29,8 +29,9 @@ internal sealed class CacheRecovery(TapePool pool)
                 || await Cache.Medium.ListAsync(StoreKeys.Volumes, end).AnyAsync(end))))
         {
             throw TapePool.Refusal(
-                $"{Cache.Medium.Name} has an archive. A recovery needs an empty cache, without \"init\". To complete "
-                + "this one, run \"scoutfs-archiver init\" and \"scoutfs-archiver tape scan\".");
+                $"{Cache.Medium.Name} has an archive. To recover a lost cache, provide an empty one, and do not run "
+                + "\"init\". If this one has only lost some files, run \"scoutfs-archiver init\" and "
+                + "\"scoutfs-archiver tape scan\".");
         }
     }
 
@@ -97,8 +98,8 @@ internal sealed class CacheRecovery(TapePool pool)
         var scanned = await Cache.ListCartridgesAsync(end);
         var last = scanned.Where(one => one.LastFile > 0).MaxBy(one => (one.Checkpoint?.Sequence ?? 0, one.Bytes))
             ?? throw TapePool.Refusal(
-                $"No cartridge with data of a store \"{pool.Name}\" was found. Import them. If the store had another "
-                + "name, first run \"scoutfs-archiver tape scan BARCODE\" for one of them.");
+                $"No cartridge with data of a store \"{pool.Name}\" was found. Import its cartridges. If it had "
+                + "another name, first run \"scoutfs-archiver tape scan BARCODE\" for one of them.");
         if (await Cache.Medium.ReadTextAsync(Installed, end) != $"{last.Checkpoint?.Sequence}")
             await InstallAsync(last, end);
         var checkpoint = await Cache.Medium.TryReadJsonAsync(TapeCheckpoint.Key, TapeJson.Default.TapeCheckpoint, end);

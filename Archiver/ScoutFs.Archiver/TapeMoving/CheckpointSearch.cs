@@ -83,8 +83,22 @@ internal sealed class CheckpointSearch(TapePool pool)
         }
 
         int first = await tape.FindLateFileAsync();
-        for (int file = first; await VisitAsync(tape, file, end); file++)
+        if (first == 0 && await tape.ReadBlockAsync(0, 0) is { IsEmpty: false } block
+            && BundleHeader.TryParse(block.Span) is { } header)
+            _ = Note(header);
+        for (int file = Math.Max(1, first); await VisitAsync(tape, file, end); file++)
             end.ThrowIfCancellationRequested();
+    }
+
+    // Returns whether it is of a later checkpoint than the best.
+    private bool Note(BundleHeader header)
+    {
+        lock (_lock)
+        {
+            _lastSequence = Math.Max(_lastSequence, header.Sequence);
+            _newest = header.LastCheckpoint?.Sequence > (_newest?.Sequence ?? 0) ? header.LastCheckpoint : _newest;
+            return header.Checkpoint && header.Sequence > BestSequence;
+        }
     }
 
     // Returns whether the file is a bundle.
@@ -93,13 +107,8 @@ internal sealed class CheckpointSearch(TapePool pool)
         if (tape.Label?.StoreName != pool.Name || (await tape.ReadIndexAsync(file, end)).Bundle is not { } bundle)
             return false;
         var header = bundle.Header;
-        lock (_lock)
-        {
-            _lastSequence = Math.Max(_lastSequence, header.Sequence);
-            _newest = header.LastCheckpoint?.Sequence > (_newest?.Sequence ?? 0) ? header.LastCheckpoint : _newest;
-            if (!header.Checkpoint || header.Sequence <= BestSequence)
-                return true;
-        }
+        if (!Note(header))
+            return true;
 
         // A checkpoint counts only as a whole.
         using var text = new MemoryStream();

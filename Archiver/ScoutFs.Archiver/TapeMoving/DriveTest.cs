@@ -29,10 +29,12 @@ internal sealed class DriveTest(TapePool pool, string barcode, long bytes)
     private bool _protectsBlocks;
 
     /// <summary>Tests some drives in turn. The last result has the trace of all commands.</summary>
-    public async Task RunAsync(IEnumerable<string> drives, Action<TapeJobReply.Result> report, CancellationToken end)
+    public async Task RunAsync(IReadOnlyList<string> drives, Action<TapeJobReply.Result> report, CancellationToken end)
     {
         if (await pool.Cache.FindCartridgeAsync(barcode, end) is not null)
-            throw TapePool.Refusal($"{barcode} belongs to the store. The test needs a blank cartridge.");
+            throw TapePool.Refusal("It belongs to the store. The test needs a blank cartridge.");
+        if (drives is [])
+            throw TapePool.Refusal("This host reaches no enabled drive. See \"scoutfs-archiver tape drives\".");
         if (!pool.Library.Trace.TryBegin())
             throw TapePool.Refusal("Another test is running. Try again when that has ended.");
         new Random(UniqueIds.New().GetHashCode()).NextBytes(_noise);
@@ -60,8 +62,10 @@ internal sealed class DriveTest(TapePool pool, string barcode, long bytes)
             trace = pool.Library.Trace.End();
         }
 
-        string verdict =
-            failedCount == 0 ? $"All tests have passed. {barcode} counts as blank." : "The test has failed.";
+        string verdict = failedCount == 0
+            ? $"{drives.Count} of {pool.Library.Health.Count} drives were tested, and have passed. "
+                + $"{barcode} counts as blank."
+            : $"{failedCount} drives have not passed, or could not be tested.";
         report(new("", failedCount == 0, verdict) { Trace = trace });
     }
 

@@ -308,7 +308,8 @@ public sealed class TapeLibrary : IDisposable
 
     private DriveBay FindEnabled(string drive) => FindBay(drive) is { Health.IsDisabled: false } bay
         ? bay
-        : throw new TapeException(TapeFault.Refused, $"{drive} is disabled. Run \"scoutfs-archiver tape enable\".");
+        : throw new TapeException(
+            TapeFault.Refused, $"{drive} is disabled. Run \"scoutfs-archiver tape enable {drive}\".");
 
     private async Task WithDriveAsync(
         string barcode, DriveBay? only, string activity, Func<DriveBay, Task> work, CancellationToken end)

@@ -834,6 +834,93 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Close-ScoutFsTape</command:name>
+      <maml:description>
+        <maml:para>Stops the writing to cartridges, which are still read.</maml:para>
+      </maml:description>
+      <command:verb>Close</command:verb>
+      <command:noun>ScoutFsTape</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Stops the writing to cartridges, which are still read.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Close-ScoutFsTape</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Barcode</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Barcode</maml:name>
+        <maml:description>
+          <maml:para>Barcodes, or cartridges from another tape cmdlet.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Store</maml:name>
+        <maml:description>
+          <maml:para>The name of a tape store, if there are several.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Tapes.TapeResult</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Send a cartridge off site</maml:title>
+        <dev:code>Close-ScoutFsTape A00001L9 | Export-ScoutFsTape</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Compare-ScoutFsFile</command:name>
       <maml:description>
         <maml:para>Compares the online data of files with the archive's SHA-256.</maml:para>
@@ -1135,6 +1222,93 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Disable-ScoutFsTapeDrive</command:name>
+      <maml:description>
+        <maml:para>Empties drives, and stops their use on all nodes.</maml:para>
+      </maml:description>
+      <command:verb>Disable</command:verb>
+      <command:noun>ScoutFsTapeDrive</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Empties drives, and stops their use on all nodes.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Disable-ScoutFsTapeDrive</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Drive</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="0" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Drive</maml:name>
+        <maml:description>
+          <maml:para>Drives, as the configuration names them.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Store</maml:name>
+        <maml:description>
+          <maml:para>The name of a tape store, if there are several.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Tapes.TapeResult</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Before a repair</maml:title>
+        <dev:code>Get-ScoutFsTapeDrive | Where-Object State -eq failed | Disable-ScoutFsTapeDrive</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Dismount-ScoutFsVolume</command:name>
       <maml:description>
         <maml:para>Unmounts a volume and returns when all data is on its devices.</maml:para>
@@ -1202,6 +1376,93 @@
       <command:example>
         <maml:title>Example 2: Dismount all volumes on this host</maml:title>
         <dev:code>Get-ScoutFsVolume | Dismount-ScoutFsVolume</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Enable-ScoutFsTapeDrive</command:name>
+      <maml:description>
+        <maml:para>Returns drives to use, and forgets their failures.</maml:para>
+      </maml:description>
+      <command:verb>Enable</command:verb>
+      <command:noun>ScoutFsTapeDrive</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Returns drives to use, and forgets their failures.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Enable-ScoutFsTapeDrive</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Drive</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="0" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Drive</maml:name>
+        <maml:description>
+          <maml:para>Drives, as the configuration names them.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Store</maml:name>
+        <maml:description>
+          <maml:para>The name of a tape store, if there are several.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Tapes.TapeResult</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: After a repair</maml:title>
+        <dev:code>Get-ScoutFsTapeDrive | Where-Object State -ne ready | Enable-ScoutFsTapeDrive</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
@@ -3747,6 +4008,64 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Get-ScoutFsTapeDrive</command:name>
+      <maml:description>
+        <maml:para>Lists the drives of tape stores with their states.</maml:para>
+      </maml:description>
+      <command:verb>Get</command:verb>
+      <command:noun>ScoutFsTapeDrive</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Lists the drives of tape stores with their states.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Get-ScoutFsTapeDrive</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Store</maml:name>
+        <maml:description>
+          <maml:para>The name of a tape store, if there are several.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Tapes.TapeDrive</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: All drives</maml:title>
+        <dev:code>Get-ScoutFsTapeDrive</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Get-ScoutFsTapeFile</command:name>
       <maml:description>
         <maml:para>Lists the files that have data on cartridges.</maml:para>
@@ -3808,6 +4127,64 @@
       <command:example>
         <maml:title>Example 1: Files whose readers would wait after an export</maml:title>
         <dev:code>Get-ScoutFsTapeFile A00001L9 | Where-Object IsOffline</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Get-ScoutFsTapeJob</command:name>
+      <maml:description>
+        <maml:para>Lists the running jobs, and those that have finished without their commands in 30 days.</maml:para>
+      </maml:description>
+      <command:verb>Get</command:verb>
+      <command:noun>ScoutFsTapeJob</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Lists the running jobs, and those that have finished without their commands in 30 days.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Get-ScoutFsTapeJob</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Store</maml:name>
+        <maml:description>
+          <maml:para>The name of a tape store, if there are several.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Tapes.TapeJob</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Jobs that need attention</maml:title>
+        <dev:code>Get-ScoutFsTapeJob | Where-Object State -eq failed</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
@@ -6423,6 +6800,93 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Open-ScoutFsTape</command:name>
+      <maml:description>
+        <maml:para>Lets cartridges take data again after Close-ScoutFsTape.</maml:para>
+      </maml:description>
+      <command:verb>Open</command:verb>
+      <command:noun>ScoutFsTape</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Lets cartridges take data again after Close-ScoutFsTape.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Open-ScoutFsTape</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Barcode</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Barcode</maml:name>
+        <maml:description>
+          <maml:para>Barcodes, or cartridges from another tape cmdlet.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Store</maml:name>
+        <maml:description>
+          <maml:para>The name of a tape store, if there are several.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Tapes.TapeResult</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: A cartridge that has returned</maml:title>
+        <dev:code>Open-ScoutFsTape A00001L9</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Optimize-ScoutFsFile</command:name>
       <maml:description>
         <maml:para>Frees the space that writes have preallocated past the ends of files.</maml:para>
@@ -6501,6 +6965,9 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Optimize-ScoutFsTape</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Detach</maml:name>
+        </command:parameter>
         <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="none" globbing="false">
           <maml:name>Barcode</maml:name>
           <command:parameterValue required="true">String[]</command:parameterValue>
@@ -6540,6 +7007,12 @@
         <maml:name>Confirm</maml:name>
         <maml:description>
           <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Detach</maml:name>
+        <maml:description>
+          <maml:para>Returns when the running archiver has begun the job. See Get-ScoutFsTapeJob.</maml:para>
         </maml:description>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
@@ -9205,6 +9678,93 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Stop-ScoutFsTapeJob</command:name>
+      <maml:description>
+        <maml:para>Ends jobs that are running in the archiver.</maml:para>
+      </maml:description>
+      <command:verb>Stop</command:verb>
+      <command:noun>ScoutFsTapeJob</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Ends jobs that are running in the archiver.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Stop-ScoutFsTapeJob</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Id</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="0" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Id</maml:name>
+        <maml:description>
+          <maml:para>IDs from Get-ScoutFsTapeJob.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Store</maml:name>
+        <maml:description>
+          <maml:para>The name of a tape store, if there are several.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Tapes.TapeResult</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: End all jobs</maml:title>
+        <dev:code>Get-ScoutFsTapeJob | Where-Object State -eq running | Stop-ScoutFsTapeJob</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Suspend-ScoutFsScrub</command:name>
       <maml:description>
         <maml:para>Pauses the scrub and keeps its position.</maml:para>
@@ -9551,6 +10111,9 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Test-ScoutFsTape</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Detach</maml:name>
+        </command:parameter>
         <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="none" globbing="false">
           <maml:name>Barcode</maml:name>
           <command:parameterValue required="true">String[]</command:parameterValue>
@@ -9580,6 +10143,12 @@
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Detach</maml:name>
+        <maml:description>
+          <maml:para>Returns when the running archiver has begun the job. See Get-ScoutFsTapeJob.</maml:para>
+        </maml:description>
+      </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Store</maml:name>
         <maml:description>
@@ -9599,6 +10168,126 @@
       <command:example>
         <maml:title>Example 1: Cartridges in use</maml:title>
         <dev:code>Get-ScoutFsTape | Where-Object State -in open, full | Test-ScoutFsTape</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Test-ScoutFsTapeDrive</command:name>
+      <maml:description>
+        <maml:para>Tests the drives and the library with a blank cartridge, which counts as blank afterwards.</maml:para>
+      </maml:description>
+      <command:verb>Test</command:verb>
+      <command:noun>ScoutFsTapeDrive</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Tests the drives and the library with a blank cartridge, which counts as blank afterwards.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Test-ScoutFsTapeDrive</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Barcode</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Drive</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Megabytes</maml:name>
+          <command:parameterValue required="true">Int32</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>TracePath</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Barcode</maml:name>
+        <maml:description>
+          <maml:para>A blank cartridge.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Drive</maml:name>
+        <maml:description>
+          <maml:para>Drives, as the configuration names them. Default: all.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Megabytes</maml:name>
+        <maml:description>
+          <maml:para>What each drive writes. Default: 1024.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">Int32</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Store</maml:name>
+        <maml:description>
+          <maml:para>The name of a tape store, if there are several.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>TracePath</maml:name>
+        <maml:description>
+          <maml:para>A new file for all SCSI commands.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Tapes.TapeResult</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Qualify a new library</maml:title>
+        <dev:code>Test-ScoutFsTapeDrive A00001L9 -TracePath trace.txt</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
@@ -9764,6 +10453,9 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Update-ScoutFsTape</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Detach</maml:name>
+        </command:parameter>
         <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="none" globbing="false">
           <maml:name>Barcode</maml:name>
           <command:parameterValue required="true">String[]</command:parameterValue>
@@ -9787,6 +10479,9 @@
         <maml:name>Update-ScoutFsTape</maml:name>
         <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
           <maml:name>All</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Detach</maml:name>
         </command:parameter>
         <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
           <maml:name>Store</maml:name>
@@ -9831,6 +10526,12 @@
           <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
         </maml:description>
       </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Detach</maml:name>
+        <maml:description>
+          <maml:para>Returns when the running archiver has begun the job. See Get-ScoutFsTapeJob.</maml:para>
+        </maml:description>
+      </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Store</maml:name>
         <maml:description>
@@ -9856,6 +10557,82 @@
       <command:example>
         <maml:title>Example 1: A cartridge that was outside the library during a recovery</maml:title>
         <dev:code>Update-ScoutFsTape A00001L9</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Update-ScoutFsTapeCache</command:name>
+      <maml:description>
+        <maml:para>Lets an older cache keep an index.</maml:para>
+      </maml:description>
+      <command:verb>Update</command:verb>
+      <command:noun>ScoutFsTapeCache</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Lets an older cache keep an index. Archivers before 1.3.0 then refuse it.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Update-ScoutFsTapeCache</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Store</maml:name>
+        <maml:description>
+          <maml:para>The name of a tape store, if there are several.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Tapes.TapeResult</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: After the upgrade of all nodes</maml:title>
+        <dev:code>Update-ScoutFsTapeCache</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>

@@ -115,6 +115,7 @@ internal sealed class IndexCases(TapeAdministrator admin) : TapeHistory(admin)
         World.RestoreBackup(new SimStore(Cache.Name));
         var recovery = await ExpectAsync(0, "tape recover");
         Require(!Prints(recovery, $"{First}: It has"), "a recovery scans a cartridge that its index covers", recovery);
+        Require(!Prints(recovery, "cannot read"), "a recovery takes an empty cartridge for unreadable", recovery);
         _ = await ExpectAsync(0, "status");
         _ = await ExpectAsync(0, "recall ~");
         _ = await ExpectAsync(0, $"tape verify {First}", "No data is lost");
@@ -167,7 +168,7 @@ internal sealed class IndexCases(TapeAdministrator admin) : TapeHistory(admin)
         await BeginAsync(Packing);
         _ = await ExpectAsync(0, "tape flush");
         bool? isCreated = null;
-        var late = new Invocation(World, Admin.Node, 0, ["verify"]) { Calls = [] };
+        var late = new Invocation(World, Admin.Node, 0, ["verify"]) { Calls = [], Plan = (9, Fault.Pause) };
         late.Job.Start(async end =>
         {
             UniqueIds.Source.Value = World.Choices.NextGuid;
@@ -175,9 +176,8 @@ internal sealed class IndexCases(TapeAdministrator admin) : TapeHistory(admin)
             isCreated = await store.WriteAsync(Key, 1, [[1]], mayReplace: false, end);
             return 0;
         });
-        _ = await World.Scheduler.RunAsync(
-            TimeSpan.FromSeconds(5), () => late.Calls is [.., { Verb: "write", Key: SimStore.Pointers + Key }]);
-        late.Job.IsPaused = true;
+        await World.PassAsync(TimeSpan.FromSeconds(1));
+        Require(late.Calls is [.., { Verb: "write", Key: SimStore.Pointers + Key }], "the pause is at another call");
         await RewriteAsync(Key, [2]);
         _ = await ExpectAsync(0, "tape flush");
         late.Job.IsPaused = false;
