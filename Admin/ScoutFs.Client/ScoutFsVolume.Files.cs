@@ -25,17 +25,6 @@ public sealed partial class ScoutFsVolume
             : throw new ArgumentException($"{path} is not under {MountPoint}.", nameof(path));
     }
 
-    /// <summary>Inode number of a path from the root of the volume. Only the node resolves it, and it follows no
-    /// symbolic link.</summary>
-    /// <param name="path">Names as the mount shows them, separated by "/". Empty for the root.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
-    /// <exception cref="ScoutFsException"><see cref="ScoutFsError.NotFound"/>.</exception>
-    public Task<ulong> FindVolumePathAsync(string path, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(path);
-        return Stub.FindFileAsync(path, cancellationToken);
-    }
-
     /// <summary>Returns the current attributes of a file, reflecting all writes made before the call.</summary>
     /// <param name="ino">Inode number, of any type.</param>
     /// <param name="cancellationToken">Cancels the call.</param>

@@ -14,6 +14,7 @@ using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.TapeMoving;
 using ScoutFs.Archiver.TapeStores;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Permissions;
 using ScoutFs.Platform.Processes;
 using ScoutFs.Platform.Text;
 using ScoutFs.Tape.Format;
@@ -249,7 +250,7 @@ internal static class TapeCommands
     {
         try
         {
-            var writer = new StreamWriter(new FileStream(file, FileMode.CreateNew, FileAccess.Write));
+            var writer = new StreamWriter(PrivateFile.Open(file));
             writer.Write("# Each command has its start and duration in seconds, its repetitions, and its device.\n");
             return writer;
         }

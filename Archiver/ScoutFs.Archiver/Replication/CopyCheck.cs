@@ -287,7 +287,8 @@ internal sealed class CopyCheck
         return new CopyFinding(
             store,
             CopyState.Cold,
-            $"Its copy in {store.Name} is cold, and was not verified there recently. It is restored to be checked.");
+            $"Its copy in {store.Name} is cold, and was not verified there recently. It is restored to be checked: "
+            + "repeat the command when the store has done that.");
     }
 
     private async Task<string> FindKeyAsync(ArchiveStore store, CopyRecord copy, CancellationToken cancellationToken) =>

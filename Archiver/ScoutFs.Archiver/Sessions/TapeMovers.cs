@@ -79,9 +79,13 @@ internal sealed class TapeMovers(ArchiverHost host, ArchiverSettings settings) :
         TimeSpan waited;
         lock (_lock)
         {
-            // The first reasons do not know of this process's movers.
+            // This process's movers may still be starting, and report by themselves if they cannot.
             foreach (var reason in _helping is null ? [] : reasons)
-                report.Warn($"Waiting: {reason.Message}");
+            {
+                if (!reason.Message.Contains(TapeHealth.NoMover, StringComparison.Ordinal))
+                    report.Warn($"Waiting: {reason.Message}");
+            }
+
             helping = _helping ??= RunAsync(report, isService: false, _stop.Token);
             waited = host.Time.GetElapsedTime(_waitingSince ??= host.Time.GetTimestamp());
         }

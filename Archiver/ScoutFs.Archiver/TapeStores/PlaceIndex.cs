@@ -69,6 +69,21 @@ internal sealed class PlaceIndex(IObjectStore medium)
         }
     }
 
+    /// <summary>Fails unless each run has its length and its first record. The other blocks are not read.</summary>
+    public Task RequireRunsAsync(CancellationToken end) => ReadAsync(
+        async manifest =>
+        {
+            foreach (var run in manifest.Runs)
+            {
+                _ = await medium.FindLengthAsync(run.Key, end) == run.Bytes
+                    ? await Runs.FindAsync(run, "", end)
+                    : throw Runs.Damaged(run);
+            }
+
+            return true;
+        },
+        end);
+
     /// <summary>The newest record of a key; null if no run has one.</summary>
     public async Task<(byte[] Value, SortedRun Run)?> FindAsync(
         PlaceManifest manifest, string key, CancellationToken end)

@@ -39,6 +39,7 @@ internal static class TapeHealth
                 problems.Add(reason);
         }
 
+        await cache.Index.RequireRunsAsync(end);
         long bytes = 0;
         await foreach (var entry in cache.ListAsync(TapeKeys.Queue, end))
         {

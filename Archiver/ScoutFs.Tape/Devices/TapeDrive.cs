@@ -3,7 +3,6 @@ using System.Buffers.Binary;
 using System.Collections.Generic;
 using System.Numerics;
 using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Tape.Scsi;
@@ -356,8 +355,8 @@ public sealed class TapeDrive(IScsiDevice device, TimeProvider time)
     private ReadOnlyMemory<byte> AppendChecksum(ReadOnlySpan<byte> block)
     {
         uint crc = uint.MaxValue;
-        foreach (ulong word in MemoryMarshal.Cast<byte, ulong>(block))
-            crc = BitOperations.Crc32C(crc, word);
+        for (int at = 0; at < block.Length; at += sizeof(ulong))
+            crc = BitOperations.Crc32C(crc, BinaryPrimitives.ReadUInt64LittleEndian(block[at..]));
         block.CopyTo(_protectedBlock ??= new byte[BlockBytes + sizeof(uint)]);
         BinaryPrimitives.WriteUInt32LittleEndian(_protectedBlock.AsSpan(block.Length), ~crc);
         return _protectedBlock.AsMemory(0, block.Length + sizeof(uint));

@@ -222,7 +222,7 @@ internal sealed class IndexCases(TapeAdministrator admin) : TapeHistory(admin)
         _ = await ExpectAsync(0, "tape flush");
         string key = Cache.List("tape/runs/").MaxBy(one => one.Key[^1] == 'n' ? one.Value.Stored.Length : 0).Key;
         Cache.Replace(key, isMissing ? null : new(new byte[Cache[key]!.Stored.Length], 0));
-        foreach (var (line, exitCode) in new[] { ("verify", 1), ("recall ~", 1), ("tape recover", 0) })
+        foreach (var (line, exitCode) in new[] { ("status", 1), ("verify", 1), ("recall ~", 1), ("tape recover", 0) })
         {
             var command = Admin.Start(line);
             _ = await World.Scheduler.RunAsync(TimeSpan.FromMinutes(5), () => !command.Job.IsAlive);
@@ -261,7 +261,8 @@ internal sealed class IndexCases(TapeAdministrator admin) : TapeHistory(admin)
         await FlushTwiceAsync();
         List<Operation> seeks = [];
         Observe(call => seeks.Add(call.Task.Operation));
-        _ = await ExpectAsync(0, "recall ~new2");
+        var recall = await ExpectAsync(0, "recall ~new2");
+        Require(!Prints(recall, "No tape mover"), "a command that drives the library asks for a mover", recall);
         _ = seeks.RemoveAll(one => one is not (Operation.Space or Operation.Locate));
         Require(seeks is [Operation.Locate], "a recall needs more than one seek", string.Join(' ', seeks));
     }

@@ -778,10 +778,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
         return Task.CompletedTask;
     }
 
-    public void Dispose()
-    {
-        // Nothing is open.
-    }
+    public void Dispose() { }
 
     private Inode Touch(Inode inode) => inode with { Seq = _seq };
 
