@@ -198,6 +198,11 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
         if ((await Cache.FindCurrentAsync(marker, end) ?? await ResolveOrphanAsync(marker, end)) is not { } entry)
             return null;
 
+
+        // Most objects are new. If one has a packed place all the same, a second copy on tape does no harm.
+        if (!mayBeStuck && await Cache.FindLoosePlaceAsync(entry.Version, end) is null
+            && await Cache.HasAsync(TapeKeys.BytesOf(entry), end))
+            return entry;
         var found = await Cache.LocateAsync(entry, end);
         if (found is { Cartridge.IsKept: true, Place: var place })
         {

@@ -147,6 +147,14 @@ internal sealed class WriteTurn(
             bytes += entry.Bytes;
         }
 
+        // The next write seeks back to the header of the last bundle, and then over that bundle, so it is kept short.
+        if (digest is null && bytes >= pool.Settings.BundleBytes / 4 && members is [_, .., var last])
+        {
+            members.RemoveAt(members.Count - 1);
+            yield return Arrange();
+            members = [last];
+        }
+
         if (members.Count > 0)
             yield return Arrange();
 

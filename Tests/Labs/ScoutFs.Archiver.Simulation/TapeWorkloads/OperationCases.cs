@@ -31,7 +31,7 @@ internal sealed class OperationCases(TapeAdministrator admin) : TapeHistory(admi
         Case("08-drive/left-locked", one => one.FindLockedAsync(hasChanger: true)),
         Case("08-drive/left-locked-operator", one => one.FindLockedAsync(hasChanger: false)),
         Case("08-drive/left-locked-unreserved", one => one.FindLockedWithoutReservationAsync()),
-        .. from quirk in Enum.GetValues<Quirks>()[1..^1]
+        .. from quirk in Enum.GetValues<Quirks>().Except([Quirks.None, Quirks.GarbledElements])
            select Case($"09-quirk/{quirk}", one => one.TolerateAsync(quirk)),
         Case("09-quirk/GarbledElements", one => one.GarbleElementsAsync()),
         Case("09-quirk/wrong-drive-order", one => one.MisorderDrivesAsync()),
