@@ -78,7 +78,7 @@ internal class ArchiverHost
 
     /// <summary>Creates the mover of a tape store.</summary>
     public TapeMover MakeTapeMover(StoreSettings settings, MoverReport report) =>
-        new(settings, () => OpenMedium(settings), Scsi, Process, report, Time)
+        new(settings.Name, settings.Tape!, () => OpenMedium(settings), Scsi, Process, report, Time)
         {
             OpenArchive = () => OpenStore(settings),
         };

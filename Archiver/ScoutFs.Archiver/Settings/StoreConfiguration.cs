@@ -118,7 +118,7 @@ internal static class StoreConfiguration
         string profile = reader.Text($"{key}:s3:profile", "default");
         var azure = AzureConfiguration.TryRead(reader, $"{key}:azure");
         string? keyFile = reader.SecretFile($"{key}:encryption:keyFile");
-        var tape = TapeSettings.TryRead(reader, $"{key}:tape");
+        var tape = TapeConfiguration.TryRead(reader, $"{key}:tape");
         if (tape is not null && azure?.Tier is not (null or BlobTier.Hot))
             throw reader.Refusal($"{key}:azure:tier", "the cache of a tape store must be hot");
         int locations = new[] { directory, bucket, $"{azure?.Url}" }.Count(location => location.Length > 0);

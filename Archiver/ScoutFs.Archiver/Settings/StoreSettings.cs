@@ -1,6 +1,7 @@
 using System;
 using System.IO;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.TapeStores;
 
 namespace ScoutFs.Archiver.Settings;
 

@@ -10,10 +10,14 @@ namespace ScoutFs.Tidy;
 /// <summary>Keeps the archiver from bypassing the owners of its invariants: see docs/internals/archiver.md.</summary>
 public static class ArchiverRules
 {
-    /// <summary>The archiver's sources.</summary>
+    /// <summary>The archiver's program.</summary>
     public const string Folder = "Archiver/ScoutFs.Archiver/";
 
-    private const string Table = Folder + "Stores/ObjectKind.cs";
+    private const string Table = "Stores/ObjectKind.cs";
+
+    // The projects that share the archiver's namespace and layers.
+    private static readonly string[] Projects =
+        [Folder, "Archiver/ScoutFs.Archiver.Storage/", "Archiver/ScoutFs.Archiver.Tape/"];
 
     // The files that may split text at "/": the table of object kinds, and those that handle paths or URLs.
     private static readonly string[] Splitters =
@@ -78,6 +82,9 @@ public static class ArchiverRules
         ["claims/"] = "Ownership/VolumeClaims.cs",
     };
 
+    /// <summary>Whether a source is a certain file, or in a certain folder, of any project of the archiver.</summary>
+    public static bool IsIn(SourceFile file, string path) => Projects.Any(project => file.IsBelow(project + path));
+
     /// <summary>Every use of a restricted symbol or key outside its owner, and every downcast of a store.</summary>
     /// <param name="all">All sources of the archiver.</param>
     /// <param name="examined">Those of them to check.</param>
@@ -101,19 +108,19 @@ public static class ArchiverRules
             string id = $"{symbol?.ContainingType?.Name}.{symbol?.Name}".TrimStart('.');
             if (isCast && symbol is ITypeSymbol type && type.AllInterfaces.Any(one => one.Name == "IObjectStore"))
                 yield return file.At(name, $"downcasts a store to {name}: add a member to the base type instead");
-            if (Symbols.TryGetValue(id, out string[]? owners) && !owners.Any(owner => file.IsBelow(Folder + owner)))
+            if (Symbols.TryGetValue(id, out string[]? owners) && !owners.Any(owner => IsIn(file, owner)))
                 yield return file.At(name, $"{id} may be used only in [{string.Join(", ", owners)}]");
         }
 
         foreach (var call in file.Root.DescendantNodes().OfType<InvocationExpressionSyntax>())
         {
-            if (TakesKeyApart(call) && !Splitters.Any(owner => file.IsBelow(Folder + owner)))
+            if (TakesKeyApart(call) && !Splitters.Any(owner => IsIn(file, owner)))
                 yield return file.At(call, "takes a key apart: ask ObjectKind; for a path, extend Splitters");
         }
 
-        foreach (var token in file.Root.DescendantTokens().Where(_ => file.Path != Table))
+        foreach (var token in file.Root.DescendantTokens().Where(_ => !IsIn(file, Table)))
         {
-            if (Keys.TryGetValue(token.ValueText.TrimStart('/'), out string? owner) && !file.IsBelow(Folder + owner))
+            if (Keys.TryGetValue(token.ValueText.TrimStart('/'), out string? owner) && !IsIn(file, owner))
                 yield return file.At(token, $"only {owner} may name the objects in {token.ValueText}");
         }
     }

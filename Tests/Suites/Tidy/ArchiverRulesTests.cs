@@ -6,7 +6,7 @@ namespace ScoutFs.Tidy;
 /// <summary>The archiver has layers, and nothing bypasses the owners of its invariants.</summary>
 public sealed class ArchiverRulesTests
 {
-    private static SourceFile[] Sources => [.. SourceTree.CSharp.Where(file => file.IsBelow(ArchiverRules.Folder))];
+    private static SourceFile[] Sources => [.. SourceTree.CSharp.Where(file => ArchiverRules.IsIn(file, ""))];
 
     [Test]
     public void Layers_Archiver_PointLeft() =>

@@ -31,7 +31,7 @@ public sealed class Layering(string root, ImmutableArray<ImmutableArray<string>>
     public static Layering Archiver { get; } = new("ScoutFs.Archiver",
     [
         ["Primitives"], ["Age"], ["Stores"],
-        ["Format"], ["Settings"], ["TapeStores"], ["TapeMoving"], ["Volumes"], ["StoreSets"],
+        ["Format"], ["TapeStores"], ["TapeMoving"], ["Settings"], ["Volumes"], ["StoreSets"],
         ["Catalogue"], ["Sharing"], ["Contents"],
         ["Planning"], ["Ownership"], ["Retention"],
         ["Deleting"], ["Replication"], ["Merging"], ["Recalling"], ["Verifying"], ["Releasing"], ["Archiving"],

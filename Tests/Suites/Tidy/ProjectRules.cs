@@ -44,8 +44,13 @@ public static class ProjectRules
 
             // It reaches a volume only through the daemon, like any other archive agent.
             ["ScoutFs.Tape"] = ["ScoutFs.Platform"],
+            ["ScoutFs.Archiver.Storage"] = ["ScoutFs.Platform.Text", "ScoutFs.Platform"],
+            ["ScoutFs.Archiver.Tape"] = ["ScoutFs.Archiver.Storage", "ScoutFs.Tape"],
             ["ScoutFs.Archiver"] =
-                ["ScoutFs.Platform", "ScoutFs.Hosting", "ScoutFs.Client", "ScoutFs.AdminApi", "ScoutFs.Tape"],
+            [
+                "ScoutFs.Platform", "ScoutFs.Hosting", "ScoutFs.Client", "ScoutFs.AdminApi", "ScoutFs.Archiver.Storage",
+                "ScoutFs.Archiver.Tape",
+            ],
             ["ScoutFs.Installer"] = [],
 
             // The package contains these assemblies, so they all target .NET 8.

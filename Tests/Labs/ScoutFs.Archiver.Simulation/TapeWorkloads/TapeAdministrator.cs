@@ -4,13 +4,13 @@ using System.Linq;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Simulation.Devices;
 using ScoutFs.Archiver.Simulation.Hosts;
 using ScoutFs.Archiver.Simulation.Models;
 using ScoutFs.Archiver.Simulation.Oracles;
 using ScoutFs.Archiver.Simulation.Scheduling;
 using ScoutFs.Archiver.Simulation.Workloads;
+using ScoutFs.Archiver.TapeStores;
 
 namespace ScoutFs.Archiver.Simulation.TapeWorkloads;
 

@@ -1,13 +1,13 @@
 using System;
 using System.Linq;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Simulation.Devices;
 using ScoutFs.Archiver.Simulation.Hosts;
 using ScoutFs.Archiver.Simulation.Models;
 using ScoutFs.Archiver.Simulation.Oracles;
 using ScoutFs.Archiver.Simulation.Scheduling;
 using ScoutFs.Archiver.Simulation.TapeWorkloads;
+using ScoutFs.Archiver.TapeStores;
 
 namespace ScoutFs.Archiver.Simulation.Workloads;
 

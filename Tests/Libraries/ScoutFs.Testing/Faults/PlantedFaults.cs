@@ -729,7 +729,7 @@ internal static class PlantedFaults
             "A cartridge is erased before its successors are read.",
             ArchiverSimulation,
             new SourceChange(
-                Archiver + "TapeMoving/CartridgeRepack.cs",
+                "Archiver/ScoutFs.Archiver.Tape/TapeMoving/CartridgeRepack.cs",
                 "await new SuccessorCheck(",
                 "if (!PLANTED) await new SuccessorCheck(")),
         new(

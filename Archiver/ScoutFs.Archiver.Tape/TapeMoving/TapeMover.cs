@@ -4,7 +4,6 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Primitives;
-using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.TapeStores;
 using ScoutFs.Tape.Devices;
@@ -14,14 +13,16 @@ using ScoutFs.Tape.Scsi;
 namespace ScoutFs.Archiver.TapeMoving;
 
 /// <summary>Drives the library of a store whenever no other process does, and this node reaches it.</summary>
-/// <param name="store">A tape store.</param>
+/// <param name="name">The name of the store.</param>
+/// <param name="tape">Its library.</param>
 /// <param name="open">Connects to its cache.</param>
 /// <param name="bus">The devices of this host.</param>
 /// <param name="process">This process.</param>
 /// <param name="report">Metrics and log.</param>
 /// <param name="time">The clock.</param>
 internal sealed class TapeMover(
-    StoreSettings store,
+    string name,
+    TapeSettings tape,
     Func<IObjectStore> open, IScsiBus bus, ProcessIdentity process, MoverReport report, TimeProvider time)
 {
     // Longer than other nodes take to notice that the lease is free.
@@ -125,7 +126,7 @@ internal sealed class TapeMover(
             catch (Exception exception) when (TapePool.IsFailure(exception) && (ownJob is null || ++failures < 2))
             {
                 if (ownJob is null)
-                    report.Warn($"This node cannot drive the tapes of the store \"{store.Name}\": {exception.Message}");
+                    report.Warn($"This node cannot drive the tapes of the store \"{name}\": {exception.Message}");
                 await Task.Delay(RetryInterval, time, end);
             }
         }
@@ -133,11 +134,11 @@ internal sealed class TapeMover(
 
     private LibraryAccess MakeAccess(IObjectStore medium, string? id, MoverLease lease)
     {
-        string settings = string.Join('\n', [store.Name, medium.Name, .. store.Tape!.Drives]);
+        string settings = string.Join('\n', [name, medium.Name, .. tape.Drives]);
         var key = ReservationKey.Of(id, settings, BitConverter.ToUInt64(UniqueIds.New().ToByteArray()));
         return new LibraryAccess(bus, time, key, lease.Require, report.Warn)
         {
-            KeepsDriveKeys = store.Tape.KeepsDriveKeys,
+            KeepsDriveKeys = tape.KeepsDriveKeys,
             FindUnfencedHost = lease.Unfenced.FindHost,
         };
     }
@@ -146,8 +147,8 @@ internal sealed class TapeMover(
     private async Task AwaitLeaseAsync(TapeCache cache, MoverLease lease, bool isService, CancellationToken end)
     {
         List<Func<CancellationToken, Task>> tasks = [token => lease.WaitUntilFreeAsync(host => _holder = host, token)];
-        if (isService && store.Tape!.Drives.Count > 1 && await cache.FindStoreIdAsync(end) is { } id)
-            tasks.Add(new DriveBorrower(cache, store.Tape.Drives, MakeAccess(cache.Medium, id, lease), process, report)
+        if (isService && tape.Drives.Count > 1 && await cache.FindStoreIdAsync(end) is { } id)
+            tasks.Add(new DriveBorrower(cache, tape.Drives, MakeAccess(cache.Medium, id, lease), process, report)
                 .RunAsync);
         await Concurrency.RaceAsync(tasks, end);
         _holder = null;
@@ -163,12 +164,16 @@ internal sealed class TapeMover(
         var cache = new TapeCache(medium, time, lease.Require);
         var lender = new DriveLender(cache, lease.Unfenced, time);
         var access = MakeAccess(medium, id, lease) with { EjectElsewhere = lender.EjectAsync };
-        var library = lender.Library = new TapeLibrary(access, store.Tape!.Drives)
+        var library = lender.Library = new TapeLibrary(access, tape.Drives)
         {
             Mounted = () => mounts.Add(1),
             Health = await cache.ReadDrivesAsync(end),
         };
-        var pool = new TapePool(store, cache, library, report, time) { OpenArchive = OpenArchive, Lender = lender };
+        var pool = new TapePool(name, tape, cache, library, report, time)
+        {
+            OpenArchive = OpenArchive,
+            Lender = lender,
+        };
         using var term = new MoverTerm(pool, lease.Unfenced, process.Host, ownJob, writesAfter);
         await using var stopping = WarnAfter(
             Timeout.InfiniteTimeSpan,
@@ -176,16 +181,16 @@ internal sealed class TapeMover(
         await using var registration = end.Register(() => stopping.Change(RetryInterval, Timeout.InfiniteTimeSpan));
         try
         {
-            string silence = $"The library of the store \"{store.Name}\" does not respond. Check its connection.";
+            string silence = $"The library of the store \"{name}\" does not respond. Check its connection.";
             await using (WarnAfter(SlowOpen, silence))
-                await library.OpenAsync(store.Tape.Changer);
+                await library.OpenAsync(tape.Changer);
             if (!await lease.TryTakeAsync(end))
                 return;
 
             // Another mover may have come and gone while the library was being opened.
             library.Health = await cache.ReadDrivesAsync(end);
             if (term.IsService)
-                report.Inform($"This node drives the tapes of the store \"{store.Name}\".");
+                report.Inform($"This node drives the tapes of the store \"{name}\".");
             _term = term;
 
             // A command to a drive cannot be canceled, so the lease outlasts the work.

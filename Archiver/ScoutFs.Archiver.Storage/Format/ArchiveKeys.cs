@@ -11,7 +11,7 @@ namespace ScoutFs.Archiver.Format;
 /// docs/reference/archive-layout.md lists them.
 /// File data is keyed by FSID, inode number and data_version, which never identify other data. A copy that two movers
 /// make, or that is repeated after a crash, is therefore the same object. A volume that was rolled back or cloned
-/// gets a different FSID here (<see cref="Ownership.VolumeEpoch"/>).
+/// gets a different FSID here (<c>Ownership.VolumeEpoch</c>).
 /// </remarks>
 internal static class ArchiveKeys
 {
@@ -50,7 +50,7 @@ internal static class ArchiveKeys
     /// <summary>Folder of the catalogue.</summary>
     public static string Catalogue(ulong fsid) => ObjectKind.Part.PrefixOf(fsid);
 
-    /// <summary>Folder of the receipts of its parts: see <see cref="Catalogue.CatalogueProof"/>.</summary>
+    /// <summary>Folder of the receipts of its parts: see <c>Catalogue.CatalogueProof</c>.</summary>
     public static string Receipts(ulong fsid) => ObjectKind.Receipt.PrefixOf(fsid);
 
     /// <summary>The receipt of a catalogue part.</summary>

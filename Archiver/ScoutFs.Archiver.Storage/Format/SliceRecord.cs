@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace ScoutFs.Archiver.Format;
 
-/// <summary>The stored state of one slice of a <see cref="Sharing.SharedPass"/>.</summary>
+/// <summary>The stored state of one slice of a <c>Sharing.SharedPass</c>.</summary>
 /// <param name="Owner">Identifies the worker that has taken it; empty: that has stopped.</param>
 /// <param name="Time">When the record was written, in seconds since 1970.</param>
 /// <param name="State">The worker's checkpoint or result; empty: there is none.</param>

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace ScoutFs.Archiver.Format;
 
-/// <summary>What an <see cref="Verifying.ArchiveCheck"/> has found in some inodes.</summary>
+/// <summary>What an <c>Verifying.ArchiveCheck</c> has found in some inodes.</summary>
 internal sealed record CheckTotals(long Copies = 0, long Bytes = 0, long Faults = 0, long Repaired = 0, long Online = 0)
 {
     /// <summary>Copies that were not read, because they need a restore.</summary>

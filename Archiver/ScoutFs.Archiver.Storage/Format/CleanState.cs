@@ -5,7 +5,7 @@ using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Format;
 
-/// <summary>Where the next <see cref="Cleaning.IncrementalCleaning"/> continues. Without it, that sweeps all inodes.
+/// <summary>Where the next <c>Cleaning.IncrementalCleaning</c> continues. Without it, that sweeps all inodes.
 /// </summary>
 /// <param name="Seq">The changes up to this seq have been examined, after they were archived.</param>
 /// <param name="CommittedSeq">The volume's seq at the last cleaning.</param>

@@ -20,7 +20,7 @@ internal readonly record struct EpochMarker(ulong Life, ulong Seq)
         IsAttribute(name) && name[Prefix.Length..].Split('.') is [var archive, _, ..] ? archive : null;
 
     /// <summary>What the xattrs of the archive with the given <see cref="Stores.StoreMark.Id"/> begin with. The rest of
-    /// such a name is a note: see <see cref="Volumes.IArchiveVolume.ListNotesAsync"/>.</summary>
+    /// such a name is a note: see <c>Volumes.IArchiveVolume.ListNotesAsync</c>.</summary>
     public static string PrefixOf(string archive) => $"{Prefix}{archive}.";
 
     /// <summary>Parses a note; null if it is not a marker.</summary>

@@ -44,7 +44,7 @@ internal static class CatalogueLine
         return wanted.Contains(record.Ino) ? record : null;
     }
 
-    /// <summary>The stored form of one of the <see cref="Catalogue.IndexEntries"/>.</summary>
+    /// <summary>The stored form of one of the <c>Catalogue.IndexEntries</c>.</summary>
     internal sealed record IndexLine(
         ulong Key, ulong Of, long Time, [property: JsonPropertyName("expired")] bool IsExpired);
 }

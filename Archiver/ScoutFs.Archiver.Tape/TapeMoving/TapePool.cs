@@ -6,7 +6,6 @@ using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Primitives;
-using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.TapeStores;
 using ScoutFs.Platform.Threading;
@@ -20,7 +19,7 @@ namespace ScoutFs.Archiver.TapeMoving;
 /// <summary>The cartridges of a store, for the mover that holds the lease. Only it changes their records. Thread-safe.
 /// </summary>
 internal sealed class TapePool(
-    StoreSettings store, TapeCache cache, TapeLibrary library, MoverReport report, TimeProvider time)
+    string name, TapeSettings settings, TapeCache cache, TapeLibrary library, MoverReport report, TimeProvider time)
 {
     private static readonly TimeSpan WalkTurn = TimeSpan.FromMinutes(10);
 
@@ -35,10 +34,10 @@ internal sealed class TapePool(
     private long _lastSequence;
 
     /// <summary>The store's name.</summary>
-    public string Name => store.Name;
+    public string Name => name;
 
     /// <summary>Its configuration.</summary>
-    public TapeSettings Settings => store.Tape!;
+    public TapeSettings Settings => settings;
 
     /// <summary>Its cache.</summary>
     public TapeCache Cache => cache;

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace ScoutFs.Archiver.Format;
 
-/// <summary>What a <see cref="Sharing.SharedPass"/> has to do.</summary>
+/// <summary>What a <c>Sharing.SharedPass</c> has to do.</summary>
 /// <param name="Started">When it began, in milliseconds since 1970.</param>
 /// <param name="Subject">What its workers need to know, in their own terms.</param>
 /// <param name="First">The first key.</param>

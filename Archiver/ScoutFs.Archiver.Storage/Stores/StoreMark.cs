@@ -30,7 +30,7 @@ internal sealed record StoreMark
     /// <summary>The format of new archives. This program also reads and writes all earlier ones.</summary>
     public const int CurrentFormat = 5;
 
-    /// <summary>The first format with a <see cref="Catalogue.CatalogueProof"/>.</summary>
+    /// <summary>The first format with a <c>Catalogue.CatalogueProof</c>.</summary>
     public const int ProofFormat = 3;
 
     /// <summary>The first format with an indexed catalogue.</summary>
@@ -116,12 +116,12 @@ internal sealed record StoreMark
     public static Task<StoreMark?> FindAsync(IObjectStore store, CancellationToken cancellationToken) =>
         Attempt.UnlessMissingAsync(() => ReadAsync(store, cancellationToken));
 
-    /// <summary>Whether the catalogues of an archive have a <see cref="Catalogue.CatalogueProof"/>.</summary>
+    /// <summary>Whether the catalogues of an archive have a <c>Catalogue.CatalogueProof</c>.</summary>
     public static async Task<bool> HasProofAsync(IObjectStore store, CancellationToken cancellationToken) =>
         await ReadFormatAsync(store, cancellationToken) >= ProofFormat;
 
-    /// <summary>Whether catalogue parts are written with a <see cref="Format.BlockTable"/> and <see
-    /// cref="Catalogue.IndexEntries"/>.
+    /// <summary>Whether catalogue parts are written with a <see cref="Format.BlockTable"/> and
+    /// <c>IndexEntries</c>.
     /// </summary>
     public static async Task<bool> HasIndexAsync(IObjectStore store, CancellationToken cancellationToken) =>
         await ReadFormatAsync(store, cancellationToken) >= IndexFormat;

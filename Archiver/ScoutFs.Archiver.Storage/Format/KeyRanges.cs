@@ -4,8 +4,8 @@ using System.Linq;
 
 namespace ScoutFs.Archiver.Format;
 
-/// <summary>The keys of a catalogue that a reader wants: inode numbers, or keys of <see
-/// cref="Catalogue.IndexEntries"/>.
+/// <summary>The keys of a catalogue that a reader wants: inode numbers, or keys of
+/// <c>IndexEntries</c>.
 /// Immutable.</summary>
 internal sealed class KeyRanges
 {
