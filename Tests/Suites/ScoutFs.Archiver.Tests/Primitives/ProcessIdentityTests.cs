@@ -9,11 +9,10 @@ namespace ScoutFs.Archiver.Tests.Primitives;
 internal sealed class ProcessIdentityTests
 {
     [Test]
+    [Platform("Linux")]
     public void Process_ThatItsParentHasNotReaped_HasExited()
     {
         Assert.That(ProcessIdentity.Current.HasExited(Environment.ProcessId), Is.False);
-        if (!OperatingSystem.IsLinux())
-            return;
         using var parent = Process.Start(
             new ProcessStartInfo("sh", ["-c", "sleep 0.2 & echo $!; exec sleep 9"]) { RedirectStandardOutput = true })!;
         int child = int.Parse(parent.StandardOutput.ReadLine()!, CultureInfo.InvariantCulture);
