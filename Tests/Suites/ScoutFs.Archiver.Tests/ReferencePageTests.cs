@@ -124,7 +124,7 @@ internal sealed partial class ReferencePageTests
     [Test]
     public void Reference_Page_Metrics()
     {
-        var metrics = Directory.EnumerateFiles(Path.Combine(Root, Project), "*.cs", SearchOption.AllDirectories)
+        var metrics = Directory.EnumerateFiles(Path.Combine(Root, "Archiver"), "*.cs", SearchOption.AllDirectories)
             .SelectMany(file => Metric().Matches(File.ReadAllText(file)))
             .Select(match => (
                 Name: match.Groups["name"].Value,
