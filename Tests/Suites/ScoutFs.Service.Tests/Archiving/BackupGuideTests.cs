@@ -30,7 +30,7 @@ internal sealed class BackupGuideTests
     public void Paths_OfTheGuide_AreThoseOfTheInstaller()
     {
         var product = XDocument.Load(Path.Join(ReferencePage.Root, "Installer/Product.wxs"));
-        Type[] programs = [typeof(NodeOptions), typeof(Archiver.Stores.S3Store)];
+        Type[] programs = [typeof(NodeOptions), typeof(Archiver.Sessions.ArchiverHost)];
         Assert.That(
             Find(@"(?<=-ExclusionProcess ')[^']+"),
             Is.EqualTo(programs.Select(type => $@"{PathOf("INSTALLDIR")}\{type.Assembly.GetName().Name}.exe")));
