@@ -59,10 +59,17 @@ internal sealed class ScaleFigures(TapeAdministrator admin, Action<string> print
 
         if (isInterrupted)
         {
-            var holder = Room[first.Barcode];
+            var last = Cache.List(TapeKeys.Cartridges)
+                .Select(one => JsonSerializer.Deserialize(one.Value.Stored, TapeJson.Default.Cartridge)!)
+                .MaxBy(one => one.Checkpoint?.Sequence)!;
+            var holder = Room[last.Barcode];
             int file = holder.Objects.Count(one => one.IsFileMark);
             long sequence = World.Scheduler.Now.ToUnixTimeMilliseconds();
-            Append(holder, Bundle.Of(new(1, first.Label, file, sequence, false, [[1, file - 1]]), []));
+            var header = new BundleHeader(1, last.Label, file, sequence, false, [[1, file - 1]])
+            {
+                LastCheckpoint = new(last.Barcode, last.Checkpoint!.File, last.Checkpoint.Sequence),
+            };
+            Append(holder, Bundle.Of(header, []));
         }
 
         World.RestoreBackup(new SimStore(Cache.Name));
