@@ -36,6 +36,9 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
 
     private volatile bool _hasDriveFailed;
 
+    // When the last flush began; 0: none has.
+    private long _begunAt;
+
     // The versions that the last flush could not write.
     private volatile HashSet<string> _skipped = [];
 
@@ -61,6 +64,9 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
     /// <summary>Flushes at the start, at intervals, and when much waits or the cache is full.</summary>
     public async Task RunAsync(CancellationToken end)
     {
+        // A command's mover gets here late, and may have flushed already.
+        if (Interlocked.Read(ref _begunAt) is not 0 and long begun)
+            await AwaitNeedAsync(begun, end);
         for (var backoff = PollInterval; ;)
         {
             long start = pool.Time.GetTimestamp(), written = pool.Counters.Written.Value;
@@ -73,11 +79,8 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
                 continue;
             }
 
-            do
-                await Task.Delay(backoff = PollInterval, pool.Time, end);
-            while (pool.Time.GetElapsedTime(start) < pool.Settings.Delay && QueuedBytes < BatchBytes
-                && (QueuedBytes == 0
-                    || !await Attempt.OrDefaultAsync(() => Cache.IsFullAsync(end), TapePool.IsFailure)));
+            backoff = PollInterval;
+            await AwaitNeedAsync(start, end);
         }
     }
 
@@ -89,6 +92,7 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
         using var held = await _writing.HoldAsync(end);
         _ = await pool.Cache.RequireStoreIdAsync(end);
         (_omission, _hasDriveFailed) = (null, false);
+        _ = Interlocked.Exchange(ref _begunAt, pool.Time.GetTimestamp());
         for (int attempt = 1; !await TryFlushAsync(isForced, end); attempt++)
         {
             if (attempt == MaxAttempts)
@@ -107,6 +111,14 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
     {
         _writing.Dispose();
         _choice.Dispose();
+    }
+
+    private async Task AwaitNeedAsync(long lastFlush, CancellationToken end)
+    {
+        do
+            await Task.Delay(PollInterval, pool.Time, end);
+        while (pool.Time.GetElapsedTime(lastFlush) < pool.Settings.Delay && QueuedBytes < BatchBytes
+            && (QueuedBytes == 0 || !await Attempt.OrDefaultAsync(() => Cache.IsFullAsync(end), TapePool.IsFailure)));
     }
 
     private async Task<bool> TryFlushAsync(bool isForced, CancellationToken end)
