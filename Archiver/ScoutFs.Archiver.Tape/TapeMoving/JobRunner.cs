@@ -24,8 +24,8 @@ internal sealed class JobRunner(
     private readonly CartridgeLabeling _labeling = new(pool);
     private readonly CartridgeRepack _repack = new(pool, writer, evictor);
 
-    /// <summary>Follows each forced flush with what a service would do later.</summary>
-    public required Func<TapeJob, CancellationToken, Task> CatchUp { get; init; }
+    /// <summary>Follows each forced flush with what a service would do later, given whether it succeeded.</summary>
+    public required Func<TapeJob, bool, CancellationToken, Task> CatchUp { get; init; }
 
     /// <inheritdoc/>
     public void Dispose() => _index.Dispose();
@@ -61,10 +61,17 @@ internal sealed class JobRunner(
             switch (job.Verb)
             {
                 case "flush":
-                    await writer.FlushAsync(isForced: true, end);
+                    // Without a changer, the cartridge that takes no data may be the one that was requested.
+                    if (await Attempt.CatchAsync(() => writer.FlushAsync(isForced: true, end), TapePool.IsFailure)
+                        is { } failure)
+                    {
+                        await CatchUp(job, false, end);
+                        throw failure;
+                    }
+
                     await evictor.TrimAsync(isFull: false, end);
                     long freed = job.HasFlag ? await evictor.EvictAsync(long.MaxValue, sparesHeld: false, end) : 0;
-                    await CatchUp(job, end);
+                    await CatchUp(job, true, end);
                     var cartridges = await pool.Cache.ListCartridgesAsync(end);
                     if (cartridges.Find(IsSuspect) is { } suspect)
                         throw TapePool.Refusal($"Only the new data is safely on tape. {suspect.FindProblem()}");

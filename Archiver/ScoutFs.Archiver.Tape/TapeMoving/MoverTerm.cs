@@ -132,11 +132,12 @@ internal sealed class MoverTerm : IDisposable
         await Concurrency.RaceAsync(tasks, end);
     }
 
-    private async Task CatchUpAsync(TapeJob flush, CancellationToken end)
+    private async Task CatchUpAsync(TapeJob flush, bool hasSucceeded, CancellationToken end)
     {
         if (IsService)
             return;
-        await _packer.RunAsync(end);
+        if (hasSucceeded)
+            await _packer.RunAsync(end);
         if (flush.ServesRequests)
             await _recalls.AwaitRequestedAsync(end);
     }

@@ -238,6 +238,9 @@ internal sealed partial class TapeAdministrator(World world)
         string output = string.Join('\n', failed.Job.Output);
         if (Prints(failed, "is stuck") || Prints(failed, "disabled drive") || Prints(failed, "is in the drive"))
             EmptyBrokenDrives();
+        if (Prints(failed, "unresponsive mover") && !IsObstructed
+            && world.Running.FirstOrDefault(command => command.Args is ["tape", "takeover", ..]) is { } takeover)
+            await WaitAsync(takeover);
         foreach (var store in Stores)
         {
             if (NeedsTakeover(store))
