@@ -222,7 +222,9 @@ internal static class Program
         var archiver = plan.Archiver.Length == 0
             ? Task.CompletedTask
             : new ArchiverSupervisor(ArchiverSupervisor.InstalledProgram, plan.Archiver, TimeProvider.System, logger)
-                .RunAsync(unmounted.Token);
+            {
+                HostShutdown = hostShutdown,
+            }.RunAsync(unmounted.Token);
         var shares = OperatingSystem.IsWindows()
             ? new SmbShares(new SmbServer(), TimeProvider.System, logger).RestoreAsync(plan.MountPoint, unmounted.Token)
             : Task.CompletedTask;

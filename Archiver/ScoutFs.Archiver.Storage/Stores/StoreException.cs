@@ -21,6 +21,9 @@ internal sealed class StoreException(string message, bool isMissing = false, Exc
     /// <summary>Its restore waits for a person.</summary>
     public bool NeedsOperator { get; init; }
 
+    /// <summary>Its restore waits for a process that drives the tapes.</summary>
+    public bool NeedsMover { get; init; }
+
     /// <summary>The object exceeds the size limit of the service or filesystem.</summary>
     public bool IsTooLarge { get; init; }
 

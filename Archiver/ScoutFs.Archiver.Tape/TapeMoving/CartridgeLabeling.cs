@@ -105,8 +105,8 @@ internal sealed class CartridgeLabeling(TapePool pool)
 
         await foreach (var entry in pool.Cache.ListEntriesAsync(old.Label, end))
         {
-            if ((await pool.Cache.FindPlaceAsync(entry, end))?.LabelId == old.Label.Id)
-                await pool.Cache.DeleteAsync(TapeKeys.PlaceOf(entry.Version), end);
+            var files = await pool.Cache.ReadPlaceFilesAsync(entry.Version, end);
+            await pool.Cache.DeletePlaceFilesAsync(files.FindAll(file => file.Place.LabelId == old.Label.Id), end);
         }
 
         foreach (string name in await pool.Cache.Medium.ListNamesAsync(TapeKeys.IndexesOf(old.Label), end))

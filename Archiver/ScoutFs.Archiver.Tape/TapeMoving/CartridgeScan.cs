@@ -230,7 +230,7 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
             return;
         var known = await Cache.FindPlaceAsync(entry, end);
         if (known?.IsAt(cartridge.Label, place.Member) == true
-            ? wasRead && known != place
+            ? wasRead && known with { Revision = 0 } != place
             : known?.Sequence < place.Sequence || await Cache.LocateAsync(entry, end) is null)
             await Cache.WritePlaceAsync(place with { IsUnread = !wasRead }, end);
         if (!isVersioned)

@@ -16,10 +16,13 @@ namespace ScoutFs.Archiver.TapeMoving;
 /// </summary>
 /// <remarks>Each header, even that of a label, names the last checkpoint before it. The successor of a checkpoint goes
 /// to a cartridge that the checkpoint does not list as full. So a checkpoint is the last if the ends of all those
-/// cartridges name no later one. If one of them may be missing, the labels of the full cartridges are read too,
-/// because those may have been reused since.</remarks>
+/// cartridges name no later one. If one of them may be missing, or the checkpoint is old, the labels of the full
+/// cartridges are read too, because those may have been reused since.</remarks>
 internal sealed class CheckpointSearch(TapePool pool)
 {
+    // An older checkpoint may be followed by a missing cartridge that it does not list, and then by a reused one.
+    private static readonly TimeSpan MaxAge = TimeSpan.FromDays(1);
+
     private readonly Lock _lock = new();
     private readonly HashSet<string> _examined = [];
     private readonly HashSet<CheckpointLink> _followed = [];
@@ -60,7 +63,8 @@ internal sealed class CheckpointSearch(TapePool pool)
             var states = _best?.Checkpoint is { Index: not null } known && !(_newest?.Sequence > BestSequence)
                 ? known.Cartridges.ToDictionary(one => one.Barcode, one => (CartridgeState?)one.State)
                 : [];
-            bool isInDoubt = _hasFailed || _lastSequence > BestSequence
+            var age = pool.Time.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds(BestSequence);
+            bool isInDoubt = _hasFailed || _lastSequence > BestSequence || age.Duration() > MaxAge
                 || states.Any(one => one.Value == CartridgeState.Open && !barcodes.Contains(one.Key));
             var left = barcodes.Except(_examined).ToLookup(one => states.GetValueOrDefault(one) == CartridgeState.Full);
             var chosen = left[isInDoubt && !left.Contains(false)]

@@ -24,8 +24,11 @@ internal sealed class JobRunner(
     private readonly CartridgeLabeling _labeling = new(pool);
     private readonly CartridgeRepack _repack = new(pool, writer, evictor);
 
-    /// <summary>Follows each forced flush with what a service would do later, given whether it succeeded.</summary>
-    public required Func<TapeJob, bool, CancellationToken, Task> CatchUp { get; init; }
+    /// <summary>Packs the records after a flush.</summary>
+    public required Func<CancellationToken, Task> Pack { get; init; }
+
+    /// <summary>Waits for the data that was requested from tape.</summary>
+    public required Func<CancellationToken, Task> ServeRequests { get; init; }
 
     /// <inheritdoc/>
     public void Dispose() => _index.Dispose();
@@ -61,22 +64,7 @@ internal sealed class JobRunner(
             switch (job.Verb)
             {
                 case "flush":
-                    // Without a changer, the cartridge that takes no data may be the one that was requested.
-                    if (await Attempt.CatchAsync(() => writer.FlushAsync(isForced: true, end), TapePool.IsFailure)
-                        is { } failure)
-                    {
-                        await CatchUp(job, false, end);
-                        throw failure;
-                    }
-
-                    await evictor.TrimAsync(isFull: false, end);
-                    long freed = job.HasFlag ? await evictor.EvictAsync(long.MaxValue, sparesHeld: false, end) : 0;
-                    await CatchUp(job, true, end);
-                    var cartridges = await pool.Cache.ListCartridgesAsync(end);
-                    if (cartridges.Find(IsSuspect) is { } suspect)
-                        throw TapePool.Refusal($"Only the new data is safely on tape. {suspect.FindProblem()}");
-                    return "All new data and the catalogue are on tape."
-                        + (job.HasFlag ? $" {ByteText.Of(freed)} left the cache." : "");
+                    return await FlushAsync(job, end);
                 case "import":
                     string? summary = "The ports are empty.";
                     await pool.Library.ImportAsync(
@@ -113,6 +101,28 @@ internal sealed class JobRunner(
                 report(new(subject, true, message));
             }
         }
+    }
+
+    private async Task<string> FlushAsync(TapeJob job, CancellationToken end)
+    {
+        long freed = 0;
+        var failure = await Attempt.CatchAsync(() => writer.FlushAsync(isForced: true, end), TapePool.IsFailure);
+        if (failure is null)
+        {
+            await evictor.TrimAsync(isFull: false, end);
+            freed = job.HasFlag ? await evictor.EvictAsync(long.MaxValue, sparesHeld: false, end) : 0;
+            await Pack(end);
+        }
+
+        // Without a changer, the cartridge that takes no data may be the one that was requested.
+        if (job.ServesRequests)
+            await ServeRequests(end);
+        if (failure is not null)
+            throw failure;
+        if ((await pool.Cache.ListCartridgesAsync(end)).Find(IsSuspect) is { } suspect)
+            throw TapePool.Refusal($"Only the new data is safely on tape. {suspect.FindProblem()}");
+        return "All new data and the catalogue are on tape."
+            + (job.HasFlag ? $" {ByteText.Of(freed)} left the cache." : "");
 
         static bool IsSuspect(Cartridge one) => one is { State: CartridgeState.Suspect, LastFile: > 0 }
             or { State: not (CartridgeState.Empty or CartridgeState.Lost), Doubt: not null };

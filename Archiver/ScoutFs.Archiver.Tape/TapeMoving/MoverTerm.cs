@@ -47,7 +47,12 @@ internal sealed class MoverTerm : IDisposable
         (_recalls, _unfenced) = (new TapeRecalls(pool, _evictor), unfenced);
         (_upkeep, WritesAfter) = (new CartridgeUpkeep(pool), writesAfter);
         _packer = new PlacePacker(pool, _writer);
-        _runner = new JobRunner(pool, _writer, _evictor, _upkeep, unfenced) { CatchUp = CatchUpAsync };
+        _runner = new JobRunner(pool, _writer, _evictor, _upkeep, unfenced)
+        {
+            // A service does both by itself.
+            Pack = end => IsService ? Task.CompletedTask : _packer.RunAsync(end),
+            ServeRequests = end => IsService ? Task.CompletedTask : _recalls.AwaitRequestedAsync(end),
+        };
         _jobs = new JobServer(pool, _runner, PublishAsync, ownJob, IsService);
     }
 
@@ -132,16 +137,6 @@ internal sealed class MoverTerm : IDisposable
         await Concurrency.RaceAsync(tasks, end);
     }
 
-    private async Task CatchUpAsync(TapeJob flush, bool hasSucceeded, CancellationToken end)
-    {
-        if (IsService)
-            return;
-        if (hasSucceeded)
-            await _packer.RunAsync(end);
-        if (flush.ServesRequests)
-            await _recalls.AwaitRequestedAsync(end);
-    }
-
     private async Task RefreshAsync(bool expectsChange, CancellationToken end)
     {
         await _unfenced.ReadAsync(end);
@@ -182,7 +177,7 @@ internal sealed class MoverTerm : IDisposable
             await Task.Delay(2 * Tick, _pool.Time, end);
             var wanted = _recalls.Wanted;
             foreach (string barcode in wanted)
-                _pool.Report.Warn(TapeStatus.AskFor(barcode));
+                _pool.Report.Warn(Describe().AskFor(barcode));
             if (_pool.Time.GetElapsedTime(_refreshedAt) > (wanted.Count + failures > 0 ? 3 : 60) * Tick)
             {
                 failures = await _pool.TryAsync(Subject, () => RefreshAsync(wanted.Count > 0, end)) ? 0 : failures + 1;

@@ -32,8 +32,17 @@ internal sealed class PlacePacker(TapePool pool, TapeWriter writer) : IDisposabl
         using var held = await _packing.HoldAsync(end);
         if (!await Cache.MayPackAsync(end))
             return;
-        if (await ListVersionsAsync(end).Take(pool.Settings.PackCount).CountAsync(end) == pool.Settings.PackCount)
-            await PackAsync(end);
+        try
+        {
+            writer.IsPacking = true;
+            if (await ListVersionsAsync(end).Take(pool.Settings.PackCount).CountAsync(end) == pool.Settings.PackCount)
+                await PackAsync(end);
+        }
+        finally
+        {
+            writer.IsPacking = false;
+        }
+
         if (!await _runs.HasGarbageAsync(end))
             return;
 
@@ -49,7 +58,7 @@ internal sealed class PlacePacker(TapePool pool, TapeWriter writer) : IDisposabl
     private IAsyncEnumerable<string> ListVersionsAsync(CancellationToken end) =>
         Cache.Medium.ListAsync(TapeKeys.Places, end)
             .Concat(Cache.Medium.ListAsync(TapeKeys.Tombstones, end).Where(found => found.Bytes > 0))
-            .Select(found => ObjectKind.NamesOf(found.Key)[^1]).Where(TapeKeys.IsVersion);
+            .Select(found => ObjectKind.NamesOf(found.Key)[^1].TrimEnd(TapeKeys.CopyEnding)).Where(TapeKeys.IsVersion);
 
     private async Task PackAsync(CancellationToken end)
     {
@@ -94,10 +103,12 @@ internal sealed class PlacePacker(TapePool pool, TapeWriter writer) : IDisposabl
     // Null: no file names the version's key. The tombstone is read first, because its writer changes the pointer later.
     private async Task<Loose?> ReadAsync(string version, CancellationToken end)
     {
-        var place = await Cache.FindLoosePlaceAsync(version, end);
+        var files = await Cache.ReadPlaceFilesAsync(version, end);
         string? tombstone = await Cache.Medium.ReadTextAsync(TapeKeys.TombstoneOf(version), end);
-        if ((place?.Member.Entry ?? BundleEntry.TryParse(tombstone?.Split('\n')[0] ?? "")) is not { } entry
-            || entry.Version != version || !TapeKeys.IsVersioned(entry.Key))
+        var entry = files is [var file, ..]
+            ? file.Place.Member.Entry
+            : BundleEntry.TryParse(tombstone?.Split('\n')[0] ?? "");
+        if (entry?.Version != version || !TapeKeys.IsVersioned(entry.Key))
             return null;
         var current = await Cache.FindAsync(entry.Key, end);
         if (current is null && tombstone is null)
@@ -107,7 +118,7 @@ internal sealed class PlacePacker(TapePool pool, TapeWriter writer) : IDisposabl
         }
 
         bool isDead = tombstone is not null && current?.Version != version;
-        return new Loose(entry, place, current, isDead, isDead ? null : await ReadResidentAsync(entry, end));
+        return new Loose(entry, files, current, isDead, isDead ? null : await ReadResidentAsync(entry, end));
     }
 
     // Null: the object keeps its file, if it has one.
@@ -128,9 +139,10 @@ internal sealed class PlacePacker(TapePool pool, TapeWriter writer) : IDisposabl
         var old = batch.Keys.GetValueOrDefault(key) ?? await Cache.Index.FindKeyAsync(batch.Manifest, key, end);
         var writes = old?.Versions.ToDictionary(one => one.Version) ?? [];
         var known = writes.GetValueOrDefault(version) ?? new(version);
+        var place = loose.Places.Select(file => file.Place).Append(known.Place).Aggregate(TapePlace.Later);
         writes[version] = loose.IsDead || (known.IsDead && current?.Version != version)
             ? new(version) { IsDead = true }
-            : new(version) { Place = loose.Place ?? known.Place, Data = loose.Data ?? known.Data };
+            : new(version) { Place = place, Data = loose.Data ?? known.Data };
         if (current is not null)
             _ = writes.TryAdd(current.Version, new(current.Version));
         batch.Keys[key] = new([.. writes.Values.Select(one => one.Version == current?.Version
@@ -178,12 +190,12 @@ internal sealed class PlacePacker(TapePool pool, TapeWriter writer) : IDisposabl
             await Cache.DeleteAsync(TapeKeys.BytesOf(entry), end);
         if (write.IsDead)
             await Cache.DeleteAsync(TapeKeys.TombstoneOf(entry.Version), end);
-        if (loose.Place is not null)
-            await Cache.DeletePlaceAsync(loose.Place, end);
+        await Cache.DeletePlaceFilesAsync(loose.Places, end);
     }
 
     // What the files say about one version.
-    private sealed record Loose(BundleEntry Entry, TapePlace? Place, BundleEntry? Current, bool IsDead, byte[]? Data);
+    private sealed record Loose(
+        BundleEntry Entry, List<(string Key, TapePlace Place)> Places, BundleEntry? Current, bool IsDead, byte[]? Data);
 
     // The records of one new run.
     private sealed record Batch(PlaceManifest Manifest)

@@ -23,6 +23,7 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
     private const int MaxDelayed = 10;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ExaminePause = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromHours(1);
 
     // After this time, a marker without a pointer or a place is that of an interrupted write.
@@ -49,6 +50,9 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
     public long BatchBytes =>
         Math.Min(pool.Settings.TurnBytes * pool.Settings.Drives.Count, pool.Settings.CacheBytes / 4);
 
+    /// <summary>The runs of the index are changing, so only new data is worth a flush.</summary>
+    public bool IsPacking { get; set; }
+
     /// <summary>Is raised when a flush has ended.</summary>
     public Signal Flushed { get; } = new();
 
@@ -64,23 +68,22 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
     /// <summary>Flushes at the start, at intervals, and when much waits or the cache is full.</summary>
     public async Task RunAsync(CancellationToken end)
     {
-        // A command's mover gets here late, and may have flushed already.
-        if (Interlocked.Read(ref _begunAt) is not 0 and long begun)
-            await AwaitNeedAsync(begun, end);
         for (var backoff = PollInterval; ;)
         {
-            long start = pool.Time.GetTimestamp(), written = pool.Counters.Written.Value;
-            if (!await pool.TryAsync(Subject, () => FlushAsync(isForced: false, end)))
+            // A command's mover gets here late, and may have flushed already.
+            if (backoff == PollInterval && Interlocked.Read(ref _begunAt) is not 0 and long begun)
+                await AwaitNeedAsync(begun, end);
+            long written = pool.Counters.Written.Value;
+            if (await pool.TryAsync(Subject, () => FlushAsync(isForced: false, end)))
             {
-                // A broken drive must not spoil one cartridge after the other.
-                var limit = _hasDriveFailed || pool.Counters.Written.Value > written ? MaxBackoff : 6 * PollInterval;
-                backoff = 4 * backoff < limit ? 4 * backoff : limit;
-                await Task.Delay(backoff, pool.Time, end);
+                backoff = PollInterval;
                 continue;
             }
 
-            backoff = PollInterval;
-            await AwaitNeedAsync(start, end);
+            // A broken drive must not spoil one cartridge after the other.
+            var limit = _hasDriveFailed || pool.Counters.Written.Value > written ? MaxBackoff : 6 * PollInterval;
+            backoff = 4 * backoff < limit ? 4 * backoff : limit;
+            await Task.Delay(backoff, pool.Time, end);
         }
     }
 
@@ -117,7 +120,8 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
     {
         do
             await Task.Delay(PollInterval, pool.Time, end);
-        while (pool.Time.GetElapsedTime(lastFlush) < pool.Settings.Delay && QueuedBytes < BatchBytes
+        while ((pool.Time.GetElapsedTime(lastFlush) < pool.Settings.Delay || (IsPacking && QueuedBytes == 0))
+            && QueuedBytes < BatchBytes
             && (QueuedBytes == 0 || !await Attempt.OrDefaultAsync(() => Cache.IsFullAsync(end), TapePool.IsFailure)));
     }
 
@@ -138,12 +142,14 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
         var stuck = await Cache.ListAsync(TapeKeys.Stuck, end).Select(one => one.Version).ToHashSetAsync(null, end);
 
         // The turns are examined in their order, while the drives work. A failure ends no turn of another stream.
+        int busyCount = 0;
         await Parallel.ForEachAsync(ExamineTurnsAsync(), Concurrency.Of(2 * streams, end), async (turn, _) =>
         {
             if (turn.IsLast && streams == 1)
                 last = turn.Batch;
             else
                 await WriteAsync(snapshot, turn.Batch, null, streams, end);
+            Interlocked.Decrement(ref busyCount);
         });
         _skipped = skipped;
         return await FinishAsync(snapshot, last, isForced, end);
@@ -153,16 +159,34 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
             foreach (var (index, (markers, isLast)) in turns.Index())
             {
                 List<BundleEntry> batch = index == 0 ? [.. snapshot.NewParts] : [];
-                foreach (var names in markers.Chunk(WriteTurn.ParallelCount))
+                for (int done = 0; done < markers.Count;)
                 {
+                    int count = await PaceAsync();
+                    var names = markers.GetRange(done, Math.Min(count, markers.Count - done));
                     var found = await Task.WhenAll(names.Select(
                         marker => Task.Run(() => ExamineAsync(marker, stuck.Contains(marker.Version), end), end)));
                     skipped.UnionWith(names.Where((_, at) => found[at] is null).Select(marker => marker.Version));
                     batch.AddRange(found.OfType<BundleEntry>());
+                    done += names.Count;
                 }
 
+                _ = Interlocked.Increment(ref busyCount);
                 yield return (batch, isLast);
             }
+        }
+
+        // Returns how many objects to examine now. A drive that writes needs the cache's time, or it would stop.
+        async Task<int> PaceAsync()
+        {
+            while (Volatile.Read(ref busyCount) >= streams)
+            {
+                long written = pool.Counters.Written.Value;
+                await Task.Delay(ExaminePause, pool.Time, end);
+                if (pool.Counters.Written.Value == written)
+                    return 1;
+            }
+
+            return WriteTurn.ParallelCount;
         }
     }
 
@@ -209,12 +233,6 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
     {
         if ((await Cache.FindCurrentAsync(marker, end) ?? await ResolveOrphanAsync(marker, end)) is not { } entry)
             return null;
-
-
-        // Most objects are new. If one has a packed place all the same, a second copy on tape does no harm.
-        if (!mayBeStuck && await Cache.FindLoosePlaceAsync(entry.Version, end) is null
-            && await Cache.HasAsync(TapeKeys.BytesOf(entry), end))
-            return entry;
         var found = await Cache.LocateAsync(entry, end);
         if (found is { Cartridge.IsKept: true, Place: var place })
         {

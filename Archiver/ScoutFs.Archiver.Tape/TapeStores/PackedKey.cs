@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text.Json;
@@ -14,6 +15,11 @@ internal sealed record PackedKey(IReadOnlyList<PackedKey.Write> Versions)
     [JsonIgnore]
     public BundleEntry? Current =>
         Versions.FirstOrDefault(one => one.IsCurrent) is { } found ? found.Entry ?? found.Place!.Member.Entry : null;
+
+    /// <summary>Its newest dead version, whose tombstone names the next one if the key is used again.</summary>
+    [JsonIgnore]
+    public string? LastDead =>
+        Versions.Where(one => one.IsDead).Select(one => one.Version).Max(StringComparer.Ordinal);
 
     /// <summary>Parses the value of a record.</summary>
     public static PackedKey Parse(byte[] value, SortedRun run)

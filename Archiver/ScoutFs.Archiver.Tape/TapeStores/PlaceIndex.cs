@@ -6,6 +6,7 @@ using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Platform.Threading;
 
 namespace ScoutFs.Archiver.TapeStores;
 
@@ -13,10 +14,18 @@ namespace ScoutFs.Archiver.TapeStores;
 /// <remarks>A record begins as a file of its own, which takes precedence. The mover deletes that only after it has
 /// published a manifest whose runs have the record. So a reader that misses the file, and then finds the manifest
 /// unchanged, has the right answer.</remarks>
-internal sealed class PlaceIndex(IObjectStore medium)
+/// <param name="medium">The cache.</param>
+/// <param name="isOfMover">The mover reads each manifest that it publishes, so its lookups need no listing.</param>
+internal sealed class PlaceIndex(IObjectStore medium, bool isOfMover = false)
 {
     /// <summary>The keys of runs end in this. The other objects in their folder are manifests.</summary>
     public const string RunEnding = ".run";
+
+    private readonly KeyedLock<bool> _reading = new();
+
+    // The number of calls of ReadManifestAsync, and how many of them preceded its last successful listing.
+    private long _callCount;
+    private long _answeredCount;
 
     // The last manifest, and the listing that led to it. After a power failure, its number may be used again.
     private volatile Tuple<PlaceManifest, List<string>> _known = new(PlaceManifest.None, []);
@@ -31,28 +40,19 @@ internal sealed class PlaceIndex(IObjectStore medium)
     public static long NumberOf(string name) =>
         long.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number : 0;
 
-    /// <summary>Reads the current manifest.</summary>
+    /// <summary>Reads the current manifest. The callers that wait for one listing share the next.</summary>
     public async Task<PlaceManifest> ReadManifestAsync(CancellationToken end)
     {
-        for (long tried = -1; ;)
+        long call = Interlocked.Increment(ref _callCount);
+        using var held = await _reading.EnterAsync(true, end);
+        if (call > _answeredCount)
         {
-            var (known, listed) = _known;
-            var names = await medium.ListNamesAsync(TapeKeys.Runs, end);
-            names.Sort(StringComparer.Ordinal);
-            if (names.SequenceEqual(listed))
-                return known;
-            long number = names.Select(NumberOf).DefaultIfEmpty().Max();
-            if (number == 0 && !names.Exists(name => name.EndsWith(RunEnding, StringComparison.Ordinal)))
-                return (_known = new(PlaceManifest.None, names)).Item1;
-            var found = await medium.TryReadJsonAsync($"{TapeKeys.Runs}{number}", TapeJson.Default.PlaceManifest, end);
-            if (found?.Number == number)
-                return (_known = new(found, names)).Item1;
-
-            // The mover may have replaced it just now.
-            tried = number != tried ? number : throw new StoreException(
-                $"The manifest in {TapeKeys.Runs} of {medium.Name} is missing or damaged. Stop all archivers, provide "
-                + "an empty cache, and run \"scoutfs-archiver tape recover\".");
+            long count = Interlocked.Read(ref _callCount);
+            _known = await ListManifestAsync(end);
+            _answeredCount = count;
         }
+
+        return Known;
     }
 
     /// <summary>Runs a lookup until the manifest that it has used is still current after it.</summary>
@@ -61,8 +61,9 @@ internal sealed class PlaceIndex(IObjectStore medium)
         for (var manifest = Known; ;)
         {
             var lookup = lookUp(manifest);
-            _ = await Attempt.OnStoreAsync(() => lookup);
-            var current = await ReadManifestAsync(end);
+            bool isKnown = await Attempt.OnStoreAsync(() => lookup) is null
+                && isOfMover && Interlocked.Read(ref _answeredCount) > 0;
+            var current = isKnown ? Known : await ReadManifestAsync(end);
             if (current.HasSameRuns(manifest))
                 return await lookup;
             manifest = current;
@@ -122,6 +123,28 @@ internal sealed class PlaceIndex(IObjectStore medium)
             if (current.HasSameRuns(manifest))
                 _ = await step;
             manifest = current;
+        }
+    }
+
+    private async Task<Tuple<PlaceManifest, List<string>>> ListManifestAsync(CancellationToken end)
+    {
+        for (long tried = -1; ;)
+        {
+            var names = await medium.ListNamesAsync(TapeKeys.Runs, end);
+            names.Sort(StringComparer.Ordinal);
+            if (names.SequenceEqual(_known.Item2))
+                return _known;
+            long number = names.Select(NumberOf).DefaultIfEmpty().Max();
+            if (number == 0 && !names.Exists(name => name.EndsWith(RunEnding, StringComparison.Ordinal)))
+                return new(PlaceManifest.None, names);
+            var found = await medium.TryReadJsonAsync($"{TapeKeys.Runs}{number}", TapeJson.Default.PlaceManifest, end);
+            if (found?.Number == number)
+                return new(found, names);
+
+            // The mover may have replaced it just now.
+            tried = number != tried ? number : throw new StoreException(
+                $"The manifest in {TapeKeys.Runs} of {medium.Name} is missing or damaged. Stop all archivers, provide "
+                + "an empty cache, and run \"scoutfs-archiver tape recover\".");
         }
     }
 }

@@ -9,7 +9,6 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
-using ScoutFs.Platform.Threading;
 using ScoutFs.Tape.Format;
 
 namespace ScoutFs.Archiver.TapeStores;
@@ -26,11 +25,8 @@ internal sealed partial class TapeCache
 
     private static readonly string NoChecksum = new('0', 64);
 
-    // Keeps the deletion of a packed place apart from a change of that place.
-    private readonly KeyedLock<string> _placing = new();
-
     /// <summary>The packed records.</summary>
-    public PlaceIndex Index { get; } = new(medium);
+    public PlaceIndex Index { get; } = new(medium, isOfMover: requireLease is not null);
 
     /// <summary>The value of the record for the copy of a bundle's index. The places have the checksums.</summary>
     public static byte[] PackIndex(string text) => Encoding.UTF8.GetBytes(string.Concat(
@@ -67,8 +63,11 @@ internal sealed partial class TapeCache
         {
             while (hasLoose && string.CompareOrdinal(loose.Current, key) < 0)
                 hasLoose = loose.MoveNext();
-            if (!(hasLoose && loose.Current == key) && TapeKeys.IsVersioned(key)
-                && PackedKey.Parse(value, run).Current is not null)
+            if ((hasLoose && loose.Current == key) || !TapeKeys.IsVersioned(key))
+                continue;
+            var packed = PackedKey.Parse(value, run);
+            if (packed.Current is not null
+                || (packed.LastDead is { } dead && await HasAsync(TapeKeys.TombstoneOf(dead), end)))
                 yield return key;
         }
     }
@@ -195,46 +194,6 @@ internal sealed partial class TapeCache
     public async Task<bool> ExistsAsync(BundleEntry entry, CancellationToken end) =>
         await IsCachedAsync(entry, end) || await LocateAsync(entry, end) is not null;
 
-    /// <summary>The last recorded place of a version.</summary>
-    public async Task<TapePlace?> FindPlaceAsync(BundleEntry entry, CancellationToken end) =>
-        await FindLoosePlaceAsync(entry.Version, end) ?? (await FindPackedAsync(entry, end))?.Place;
-
-    /// <summary>The same for only the place that is a file.</summary>
-    public Task<TapePlace?> FindLoosePlaceAsync(string version, CancellationToken end) =>
-        medium.TryReadJsonAsync(TapeKeys.PlaceOf(version), TapeJson.Default.TapePlace, end);
-
-    /// <summary>Records one.</summary>
-    public async Task WritePlaceAsync(TapePlace place, CancellationToken end)
-    {
-        using var held = await _placing.EnterAsync(place.Member.Entry.Version, end);
-        await WriteAsync(TapeKeys.PlaceOf(place.Member.Entry.Version), place, TapeJson.Default.TapePlace, end);
-    }
-
-    /// <summary>Deletes the file of a place that was packed, unless the place has changed since.</summary>
-    public async Task DeletePlaceAsync(TapePlace packed, CancellationToken end)
-    {
-        string version = packed.Member.Entry.Version;
-        using var held = await _placing.EnterAsync(version, end);
-        if (await FindLoosePlaceAsync(version, end) == packed)
-            await DeleteAsync(TapeKeys.PlaceOf(version), end);
-    }
-
-    /// <summary>The place of a version, unless it is known to be lost.</summary>
-    public async Task<(TapePlace Place, Cartridge Cartridge)?> LocateAsync(BundleEntry entry, CancellationToken end)
-    {
-        if (await FindPlaceAsync(entry, end) is not { IsBad: false } place)
-            return null;
-        var cartridge = await FindCartridgeAsync(place.Barcode, end) ?? Cartridge.Unknown(place.Barcode);
-        return cartridge.State != CartridgeState.Lost
-            && (cartridge.Label.Id is "" || cartridge.Label.Id == place.LabelId)
-            ? (place, cartridge)
-            : null;
-    }
-
-    /// <summary>Whether a version is on a cartridge that is kept. Only then may it leave the cache.</summary>
-    public async Task<bool> IsSettledAsync(BundleEntry entry, CancellationToken end) =>
-        await LocateAsync(entry, end) is { Cartridge.IsKept: true };
-
     /// <summary>Keeps a copy of a bundle's index.</summary>
     public Task WriteIndexAsync(Bundle bundle, CancellationToken end) =>
         WriteAsync($"{TapeKeys.IndexesOf(bundle.Header.Label)}{bundle.Header.File}", bundle.Index, end);
@@ -283,7 +242,7 @@ internal sealed partial class TapeCache
             .Where(entry => entry.Version != TapeKeys.Unversioned),
     ];
 
-    // Deleted is the version with which the successors of a packed pointer end, if that has a tombstone.
+    // Deleted is the version with which the successors of a packed record end, if that is dead.
     private async Task<(BundleEntry? Current, BundleEntry? Deleted)> ResolveAsync(string key, CancellationToken end) =>
         await FindLooseAsync(key, end) is { } loose ? (loose, null) : await FollowAsync(key, end);
 
@@ -293,11 +252,13 @@ internal sealed partial class TapeCache
 
         async Task<(BundleEntry?, BundleEntry?)> LookUpAsync(PlaceManifest manifest)
         {
-            var entry = (await Index.FindKeyAsync(manifest, key, end))?.Current;
+            var packed = await Index.FindKeyAsync(manifest, key, end);
+            var dead = packed is { Current: null, LastDead: { } last } ? new BundleEntry(NoChecksum, 0, last, key) : null;
+            var entry = packed?.Current ?? dead;
             for (int count = 0; entry is not null && count < MaxSuccessors; count++)
             {
                 if (await medium.ReadTextAsync(TapeKeys.TombstoneOf(entry.Version), end) is not { } tombstone)
-                    return (entry, null);
+                    return entry == dead ? (null, dead) : (entry, null);
                 if (tombstone.Split('\n') is not [_, var line, _] || BundleEntry.TryParse(line) is not { } successor
                     || successor.Key != key)
                     break;

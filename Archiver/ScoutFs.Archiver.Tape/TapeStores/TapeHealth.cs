@@ -24,7 +24,7 @@ internal static class TapeHealth
     {
         var status = await cache.ReadStatusAsync(end);
         bool isRunning = status.Time is not null, isOverdue = false;
-        List<string> problems = [.. status.Wanted.Select(TapeStatus.AskFor), .. status.Problems];
+        List<string> problems = [.. status.Wanted.Select(status.AskFor), .. status.Problems];
         problems.AddRange(status.Conflicts ?? []);
         var drives = await cache.ReadDrivesAsync(end);
         problems.AddRange(drives.Select(drive => drive.FindProblem()).OfType<string>());

@@ -62,6 +62,9 @@ internal static class TapeKeys
     /// <summary>The health of the drives.</summary>
     public const string Drives = "tape/drives";
 
+    /// <summary>Follows <see cref="PlaceOf"/> in the key of the second file of a place that has changed.</summary>
+    public const char CopyEnding = '~';
+
     /// <summary>What <see cref="DirectoryOf"/> returns for an object of several directories or none.</summary>
     public const string NoDirectory = "000000";
 

@@ -1,3 +1,5 @@
+using System;
+using System.Text.Json.Serialization;
 using ScoutFs.Tape.Format;
 
 namespace ScoutFs.Archiver.TapeStores;
@@ -17,6 +19,20 @@ internal sealed record TapePlace(string Barcode, string LabelId, long Sequence, 
 
     /// <inheritdoc cref="BundleHeader.Block"/>
     public long? FileBlock { get; init; }
+
+    /// <summary>Ranks it above the record that it replaces, if its sequence does not; otherwise 0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long Revision { get; init; }
+
+    private long Rank => Math.Max(Sequence, Revision);
+
+    /// <summary>The later of two records of one version; the first if neither is.</summary>
+    public static TapePlace? Later(TapePlace? one, TapePlace? other) => one is null || other?.Rank > one.Rank
+        ? other
+        : one;
+
+    /// <summary>It as the record that replaces another.</summary>
+    public TapePlace After(TapePlace old) => this with { Revision = Sequence > old.Rank ? 0 : old.Rank + 1 };
 
     /// <summary>Whether it is a certain member of a cartridge, which can hold one version several times.</summary>
     public bool IsAt(TapeLabel label, BundleMember member) => LabelId == label.Id && Member == member;

@@ -236,13 +236,14 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
             await Cache.AddMarkerAsync(TapeKeys.Requests, entry, end);
         var status = await ReadStatusAsync(end);
         string? obstacle = status.Time is null ? TapeHealth.NoMover
-            : status.Wanted.Contains(cartridge.Barcode) ? TapeStatus.AskFor(cartridge.Barcode)
+            : status.Wanted.Contains(cartridge.Barcode) ? status.AskFor(cartridge.Barcode)
             : status.Problems.FirstOrDefault(one => one.StartsWith(cartridge.Barcode + " ", StringComparison.Ordinal));
         return new StoreException($"The data is on the tape {cartridge.Barcode}. {obstacle}".TrimEnd())
         {
             IsCold = true,
             RetryAfter = PollInterval,
-            NeedsOperator = obstacle is not (null or TapeHealth.NoMover),
+            NeedsOperator = obstacle is not null && status.Time is not null,
+            NeedsMover = status.Time is null,
         };
     }
 

@@ -80,11 +80,8 @@ internal sealed class TapeMovers(ArchiverHost host, ArchiverSettings settings) :
         lock (_lock)
         {
             // This process's movers may still be starting, and report by themselves if they cannot.
-            foreach (var reason in _helping is null ? [] : reasons)
-            {
-                if (!reason.Message.Contains(TapeHealth.NoMover, StringComparison.Ordinal))
-                    report.Warn($"Waiting: {reason.Message}");
-            }
+            foreach (var reason in reasons.Where(reason => _helping is not null && !reason.NeedsMover))
+                report.Warn($"Waiting: {reason.Message}");
 
             helping = _helping ??= RunAsync(report, isService: false, _stop.Token);
             waited = host.Time.GetElapsedTime(_waitingSince ??= host.Time.GetTimestamp());

@@ -74,6 +74,7 @@ internal static class ArchiveReader
                 IsCold = cold is not null,
                 RetryAfter = wait?.RetryAfter,
                 NeedsOperator = wait is { NeedsOperator: true },
+                NeedsMover = wait is { NeedsMover: true },
             };
     }
 }

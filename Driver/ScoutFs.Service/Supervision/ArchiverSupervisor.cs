@@ -13,21 +13,28 @@ namespace ScoutFs.Service.Supervision;
 /// <summary>Runs <c>scoutfs-archiver</c> while a volume is mounted, restarts it when it exits, and logs its output.
 /// </summary>
 /// <remarks>The node runs it, so the Windows service and the systemd unit behave alike. The archiver exits when its
-/// standard input closes, and so never outlives a killed node.</remarks>
+/// standard input closes, and limits the time for that itself. The node never kills it, because a tape drive would stay
+/// reserved.</remarks>
 /// <param name="program">Path of the archiver.</param>
 /// <param name="configuration">The archiver's configuration file.</param>
 /// <param name="time">Clock.</param>
 /// <param name="log">The node's log.</param>
 internal sealed class ArchiverSupervisor(string program, string configuration, TimeProvider time, ILogger log)
 {
-    // The archiver survives a kill at any point, and a shutdown must not wait for it.
+    // The node keeps its devices open while it waits.
     private static readonly TimeSpan ExitTimeout = TimeSpan.FromSeconds(2);
+
+    // The host ends the archiver after the node. This much is left of the service's preshutdown timeout.
+    private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>The archiver beside this program. PATH is not searched, because the node is privileged.</summary>
     public static string InstalledProgram => Path.Combine(
         AppContext.BaseDirectory, OperatingSystem.IsWindows() ? "scoutfs-archiver.exe" : "scoutfs-archiver");
 
-    /// <summary>Keeps the archiver running; it has exited or been killed when this completes.</summary>
+    /// <summary>Canceled if the host shuts down.</summary>
+    public CancellationToken HostShutdown { get; init; }
+
+    /// <summary>Keeps the archiver running; it has exited or is stopping when this completes.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         var backoff = new RestartBackoff(time);
@@ -98,14 +105,15 @@ internal sealed class ArchiverSupervisor(string program, string configuration, T
     private async Task StopAsync(Process process)
     {
         process.StandardInput.Close();
-        using var timeout = new CancellationTokenSource(ExitTimeout, time);
+        using var timeout =
+            new CancellationTokenSource(HostShutdown.IsCancellationRequested ? ShutdownTimeout : ExitTimeout, time);
         try
         {
             await process.WaitForExitAsync(timeout.Token);
         }
         catch (OperationCanceledException)
         {
-            process.Kill();
+            log.ArchiverLingers(process.Id);
         }
     }
 }

@@ -32,6 +32,12 @@ internal static partial class SupervisorMessages
     public static partial void ArchiverFailed(this ILogger log, TimeSpan delay, string reason);
 
     [LoggerMessage(
+        2026,
+        LogLevel.Information,
+        "scoutfs-archiver (PID {ProcessId}) still waits for a tape drive or a store, and exits within five minutes")]
+    public static partial void ArchiverLingers(this ILogger log, int processId);
+
+    [LoggerMessage(
         2134,
         LogLevel.Warning,
         "Cannot listen at {Path}: {Reason} Until the service restarts, \"scoutfs mount\" cannot use it")]

@@ -16,34 +16,54 @@ namespace ScoutFs.Service.Tests;
 [CancelAfter(60_000)]
 public sealed class ArchiverSupervisorTests
 {
+    private DirectoryInfo _folder;
+
+    private string Program => Path.Combine(_folder.FullName, "archiver");
+
+    [SetUp]
+    public void CreateFolder() => _folder = Directory.CreateTempSubdirectory("scoutfs-");
+
+    [TearDown]
+    public void DeleteFolder() => _folder.Delete(recursive: true);
+
     [Test]
     public async Task Run_ArchiverFailsOnce_IsRestartedAndLogged(CancellationToken cancellationToken)
     {
-        var folder = Directory.CreateTempSubdirectory("scoutfs-");
-        try
-        {
-            string program = Path.Combine(folder.FullName, "archiver");
-            await File.WriteAllTextAsync(
-                program,
-                "#!/bin/sh\nmkdir \"$0.ran\" 2>/dev/null && { echo No store. >&2; exit 1; }\n"
-                + "echo \"<4>Asked: $SCOUTFS_LOG_PRIORITIES\"\necho \"$@\"\nexec cat\n",
-                cancellationToken);
-            File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserExecute);
-            var log = new ListLog();
-            using var stop = new CancellationTokenSource();
-            var time = new SteppedTime();
-            var running = new ArchiverSupervisor(program, "/a.json", time, log).RunAsync(stop.Token);
-            await time.ExpireAsync(TimeSpan.FromSeconds(5), cancellationToken);
-            while (!log.Lines.Any(static line => line.Contains("run --config /a.json --until-eof")))
-                await Task.Delay(5, cancellationToken);
-            await stop.CancelAsync();
-            await running.WaitAsync(cancellationToken);
-            Assert.That(log.Lines, Has.Exactly(1).Contains("It exited with status 1. No store."));
-            Assert.That(log.Lines, Has.Exactly(1).EndsWith("Warning: scoutfs-archiver: Asked: 1"));
-        }
-        finally
-        {
-            folder.Delete(recursive: true);
-        }
+        WriteProgram(
+            "mkdir \"$0.ran\" 2>/dev/null && { echo No store. >&2; exit 1; }\n"
+            + "echo \"<4>Asked: $SCOUTFS_LOG_PRIORITIES\"\necho \"$@\"\nexec cat");
+        var log = new ListLog();
+        using var stop = new CancellationTokenSource();
+        var time = new SteppedTime();
+        var running = new ArchiverSupervisor(Program, "/a.json", time, log).RunAsync(stop.Token);
+        await time.ExpireAsync(TimeSpan.FromSeconds(5), cancellationToken);
+        while (!log.Lines.Any(static line => line.Contains("run --config /a.json --until-eof")))
+            await Task.Delay(5, cancellationToken);
+        await stop.CancelAsync();
+        await running.WaitAsync(cancellationToken);
+        Assert.That(log.Lines, Has.Exactly(1).Contains("It exited with status 1. No store."));
+        Assert.That(log.Lines, Has.Exactly(1).EndsWith("Warning: scoutfs-archiver: Asked: 1"));
+    }
+
+    [TestCase(false, 2)]
+    [TestCase(true, 20)]
+    public async Task Stop_ArchiverWaitsForADrive_LetsItFinish(
+        bool isShutdown, int seconds, CancellationToken cancellationToken)
+    {
+        WriteProgram("cat\ntimeout 30 sh -c \"until [ -e '$0.idle' ]; do sleep 0.01; done\"\ntouch \"$0.released\"");
+        var (log, time) = (new ListLog(), new SteppedTime());
+        var running = new ArchiverSupervisor(Program, "/a.json", time, log) { HostShutdown = new(isShutdown) }
+            .RunAsync(new CancellationToken(canceled: true));
+        await time.ExpireAsync(TimeSpan.FromSeconds(seconds), cancellationToken);
+        await running.WaitAsync(cancellationToken);
+        await File.WriteAllTextAsync($"{Program}.idle", "", cancellationToken);
+        Assert.That(() => File.Exists($"{Program}.released"), Is.True.After(20_000, 10));
+        Assert.That(log.Lines, Has.Exactly(1).Contains("still waits for a tape drive"));
+    }
+
+    private void WriteProgram(string script)
+    {
+        File.WriteAllText(Program, $"#!/bin/sh\n{script}\n");
+        File.SetUnixFileMode(Program, UnixFileMode.UserRead | UnixFileMode.UserExecute);
     }
 }

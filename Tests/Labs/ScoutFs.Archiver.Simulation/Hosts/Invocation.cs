@@ -51,6 +51,9 @@ internal sealed class Invocation : ArchiverHost
     /// <summary>The fault for the first store call that admits it, from a zero-based number on.</summary>
     public (int Call, Fault Fault) Plan { get; set; }
 
+    /// <summary>The only calls to which that applies; null: all.</summary>
+    public Predicate<StoreCall>? Target { get; set; }
+
     /// <summary>The fault that has happened.</summary>
     public Fault Suffered { get; set; }
 
@@ -64,7 +67,7 @@ internal sealed class Invocation : ArchiverHost
     public int ListedCount { get; set; }
 
     /// <summary>Receives the store calls unless it is null.</summary>
-    public List<StoreCall>? Calls { get; init; }
+    public List<StoreCall>? Calls { get; set; }
 
     /// <summary>No other process has run at the same time.</summary>
     public bool RanAlone { get; set; }

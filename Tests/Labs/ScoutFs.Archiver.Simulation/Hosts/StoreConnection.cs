@@ -209,7 +209,8 @@ internal sealed class StoreConnection(Invocation command, SimStore store) : ITie
         command.Calls?.Add(Describe(verb, key));
         var fault = Fault.None;
         if (command.CallCount++ >= command.Plan.Call && command.Suffered != command.Plan.Fault && command.Job.IsAlive
-            && Describe(verb, key).Admits(command.Plan.Fault))
+            && Describe(verb, key) is var call && call.Admits(command.Plan.Fault)
+            && command.Target?.Invoke(call) != false)
         {
             command.Suffered = fault = command.Plan.Fault;
             command.Job.Log(EventTrace.Steps, $"{fault} at {verb} {Name}", key);

@@ -16,7 +16,7 @@ internal static class PackedPointers
 {
     private const string Folder = "tape/runs/";
 
-    private static readonly ConditionalWeakTable<SimObject, List<(string Key, string? Version)>> Parsed = [];
+    private static readonly ConditionalWeakTable<SimObject, List<(string Key, string? Version, bool IsDead)>> Parsed = [];
 
     /// <summary>The current version of each key that has one there.</summary>
     public static Dictionary<string, string> Read(SimStore cache)
@@ -29,13 +29,17 @@ internal static class PackedPointers
                 ? Parsed.GetValue(stored, _ => Parse(stored.Stored, run))
                 : []);
         return records.DistinctBy(record => record.Key)
+            .Where(record => !record.IsDead || FindTombstone(cache, record.Version) is not null)
             .Select(record => (record.Key, Version: Follow(cache, record.Version)))
             .Where(record => record.Version is not null).ToDictionary(record => record.Key, record => record.Version!);
     }
 
+    private static SimObject? FindTombstone(SimStore cache, string? version) =>
+        version is null ? null : cache[$"tape/tombstones/{version[..6]}/{version}"];
+
     private static string? Follow(SimStore cache, string? version)
     {
-        while (version is not null && cache[$"tape/tombstones/{version[..6]}/{version}"] is { } tombstone)
+        while (FindTombstone(cache, version) is { } tombstone)
         {
             string[] lines = Encoding.UTF8.GetString(tombstone.Stored).Split('\n');
             version = lines is [_, var successor, _] ? successor.Split(' ')[2] : null;
@@ -44,7 +48,7 @@ internal static class PackedPointers
         return version;
     }
 
-    private static List<(string, string?)> Parse(byte[] bytes, JsonElement run)
+    private static List<(string, string?, bool)> Parse(byte[] bytes, JsonElement run)
     {
         var root = run.GetProperty("root");
         var records = ReadBlock(bytes, root.GetProperty("offset").GetInt32(), root.GetProperty("bytes").GetInt32());
@@ -56,11 +60,15 @@ internal static class PackedPointers
                 BinaryPrimitives.ReadInt32BigEndian(child.Value.AsSpan(8))))];
         }
 
-        return [.. records.Where(record => record.Key[0] == 'v').Select(record => (
-            record.Key,
-            JsonElement.Parse(record.Value).GetProperty("versions").EnumerateArray()
-                .Where(one => one.TryGetProperty("is_current", out _))
-                .Select(one => one.GetProperty("version").GetString()).SingleOrDefault()))];
+        return [.. records.Where(record => record.Key[0] == 'v').Select(record =>
+            FindLast(record.Value, "is_current") is { } current
+                ? (record.Key, current, false)
+                : (record.Key, FindLast(record.Value, "is_dead"), true))];
+
+        static string? FindLast(byte[] value, string flag) =>
+            JsonElement.Parse(value).GetProperty("versions").EnumerateArray()
+                .Where(one => one.TryGetProperty(flag, out _))
+                .Select(one => one.GetProperty("version").GetString()).Max(StringComparer.Ordinal);
     }
 
     private static List<(string Key, byte[] Value)> ReadBlock(byte[] bytes, int offset, int length)

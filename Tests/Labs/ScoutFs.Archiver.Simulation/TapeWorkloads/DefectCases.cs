@@ -25,6 +25,7 @@ internal sealed class DefectCases(TapeAdministrator admin) : TapeHistory(admin)
         Case("13-drive/label-is-not-forced", one => one.ForceInBadDriveAsync()),
         Case("13-drive/media-type-is-remembered", one => one.RememberTypeAsync()),
         Case("13-drive/disable", one => one.DisableAsync()),
+        Case("13-drive/disabled-with-a-wanted-cartridge", one => one.WantStuckAsync()),
         Case("13-cartridge/unwritable", one => one.FailCartridgeAsync()),
         Case("13-cartridge/unreadable-beside-dead-drive", one => one.ScratchAsync(Defect.Dead)),
         Case("13-cartridge/unreadable-beside-clogged-drive", one => one.ScratchAsync(Defect.ReadsNothing)),
@@ -149,6 +150,21 @@ internal sealed class DefectCases(TapeAdministrator admin) : TapeHistory(admin)
         Admin.Tapes.Plan(ScsiFault.None);
         _ = await ExpectAsync(0, $"tape enable {drive.Path}");
         await EndAsync();
+    }
+
+    private async Task WantStuckAsync()
+    {
+        await BeginAsync(new() { DriveCount = 2 });
+        var broken = Loaded;
+        (broken.Defect, Admin.HasOperator) = (Defect.Dead, false);
+        Room.Changer!.Unreachable.UnionWith(Room.Changer.OfType(SimChanger.ElementType.Slot));
+        _ = await ExpectAsync(0, $"tape disable {broken.Path}", "Take its cartridge out");
+        Room.Changer.Unreachable.Clear();
+        var recall = Admin.Start("recall ~");
+        await UntilAsync(2, () => Prints(recall, $"{InDisabledDrive} {broken.Path}"), "recall does not name the drive");
+        _ = await ExpectAsync(1, "status", InDisabledDrive);
+        Admin.HasOperator = true;
+        await SucceedAsync(recall);
     }
 
     private async Task FailCartridgeAsync()

@@ -31,6 +31,10 @@ internal sealed class IndexCases(TapeAdministrator admin) : TapeHistory(admin)
         Case("16-index/full-cartridges-are-not-scanned", one => one.SkipFullAsync()),
         Case("16-index/full-cartridge-was-reused", one => one.ReuseFullAsync()),
         Case("16-index/link-is-absent", one => one.MissLinkAsync()),
+        Case("16-index/unlisted-link-is-absent", one => one.MissUnlistedLinkAsync()),
+        Case("16-index/late-deletion-of-a-place", one => one.MoveMeanwhileAsync(isDeletion: true)),
+        Case("16-index/late-write-of-a-place", one => one.MoveMeanwhileAsync(isDeletion: false)),
+        Case("16-index/late-deletion-of-a-pointer", one => one.RecreateMeanwhileAsync()),
         Case("16-index/writer-is-paused", one => one.PauseWriterAsync()),
         Case("16-index/cartridge-is-absent", one => one.MissRunAsync()),
         Case("16-index/unreadable-on-tape", one => one.ScratchRunAsync()),
@@ -159,6 +163,73 @@ internal sealed class IndexCases(TapeAdministrator admin) : TapeHistory(admin)
         World.RestoreBackup(new SimStore(Cache.Name));
         _ = Room.TryTakeOut(link);
         _ = await ExpectAsync(1, "tape recover", link.Barcode);
+    }
+
+    // The same, but the last checkpoint of the second cartridge is complete, and does not know the one outside.
+    private async Task MissUnlistedLinkAsync()
+    {
+        await FillAsync(Packing, 1);
+        Room[Second].WarningAt = Room[Second].Capacity = 1000;
+        _ = await QueueAsync();
+        await FlushTwiceAsync();
+        _ = await ExpectAsync(0, $"tape close {Second}");
+        var link = Admin.Buy(Cache);
+        link.WarningAt = link.Capacity = Room[First].WarningAt = Room[First].Capacity = 1000;
+        foreach (string verb in (string[])[$"label {link.Barcode}", $"repack {First}", $"reuse {First}"])
+            _ = await ExpectAsync(0, $"tape {verb}");
+        foreach (string verb in (string[])[$"close {link.Barcode}", "flush", $"export {link.Barcode}"])
+            _ = await ExpectAsync(0, $"tape {verb}");
+        World.RestoreBackup(new SimStore(Cache.Name));
+        _ = Room.TryTakeOut(link);
+        _ = Room.TryTakeOut(Room[First]);
+        Room.PutIn(Room[First]);
+        World.Scheduler.Now += TimeSpan.FromHours(25);
+        _ = await ExpectAsync(1, "tape recover", link.Barcode);
+    }
+
+    // Another node repacks and reuses a cartridge while a change of one of its places is on its way to the cache.
+    private async Task MoveMeanwhileAsync(bool isDeletion)
+    {
+        var late = await PauseFlushAsync(isDeletion ? "delete" : "write", "tape/places/0");
+        foreach (string verb in (string[])["flush", $"repack {First}", $"reuse {First}", "flush --evict"])
+            _ = await ExpectAsync(0, $"tape {verb}");
+        await EvictAsync();
+        late.Job.Signal();
+        await Admin.DrainAsync();
+        _ = await ExpectAsync(0, "recall ~");
+        Cache.Tape = Cache.Tape! with { PackCount = 1 };
+        await EndAsync();
+    }
+
+    // A key is deleted, packed and used again while the deletion of its first pointer is on its way to the cache.
+    private async Task RecreateMeanwhileAsync()
+    {
+        const string Key = "volumes/0000000000000001/contents/0/1.1";
+        var late = await PauseFlushAsync("delete", SimStore.Pointers + Key, () => RewriteAsync(Key, [1]));
+        Cache.Tape = Cache.Tape! with { PackCount = 1 };
+        await OnStoreAsync((store, end) => store.DeleteAsync(Key, end));
+        _ = await ExpectAsync(0, "tape flush");
+        await RewriteAsync(Key, [2]);
+        late.Job.Signal();
+        await Admin.DrainAsync();
+        Require(Cache[SimStore.Pointers + Key] is null && Objects[Key]?.Bytes is [2], "a late deletion loses an object");
+        await OnStoreAsync(async (store, end) => Require(
+            await store.ListAsync(Key[..^3], end).AnyAsync(one => one.Key == Key, end), "a listing lacks an object"));
+        await EndAsync();
+    }
+
+    // Pauses a flush that packs at its first such call, and continues on another node, which does not pack.
+    private async Task<Invocation> PauseFlushAsync(string verb, string prefix, Func<Task>? prepare = null)
+    {
+        await BeginAsync(Packing);
+        await (prepare?.Invoke() ?? QueueAsync(1));
+        var flush = Admin.Start("tape flush", null, (0, Fault.Pause));
+        flush.Target = call => call.Verb == verb && call.Key.StartsWith(prefix, StringComparison.Ordinal);
+        await Admin.WaitAsync(flush);
+        Require(flush.Job.IsPaused, "the flush lacks the call", flush);
+        SwitchNode();
+        Cache.Tape = Cache.Tape! with { PackCount = 1000 };
+        return flush;
     }
 
     // A writer finds a key free, and creates it only after another's version was packed.

@@ -20,6 +20,8 @@ internal sealed partial class TapeAdministrator(World world)
     /// <summary>Three such files need two blocks.</summary>
     public const int HugeBytes = 110_000;
 
+    public const string InDisabledDrive = "It is in the disabled drive";
+
     private int _cartridgeCount;
 
     public World World => world;
@@ -209,7 +211,8 @@ internal sealed partial class TapeAdministrator(World world)
             if (await world.Scheduler.RunAsync(TimeSpan.FromSeconds(7), isDone))
                 return true;
             ResetOrphanedDrives();
-            if (HasOperator && Stores.Exists(store => store["tape/status"]?.Bytes.AsSpan().IndexOf("is stuck"u8) >= 0))
+            if (HasOperator && (Stores.Exists(store => store["tape/status"]?.Bytes.AsSpan().IndexOf("is stuck"u8) >= 0)
+                || world.Running.Any(command => command.Job.Output is [.., var last] && last.Contains(InDisabledDrive))))
                 EmptyBrokenDrives();
             Stores.FindAll(NeedsTakeover).ForEach(store => Start("tape takeover", store));
             foreach (var store in Stores.Where(store => HasOperator && store["tape/status"] is not null))

@@ -56,9 +56,10 @@ internal sealed class TapeFigures(TapeAdministrator admin, Action<string> print)
         Action<string> PrinterOf(string name) => text => output.WriteLine($"{name} (simulated): {text}");
     }
 
-    private async Task<Invocation> RunAsync(string line)
+    private async Task<Invocation> RunAsync(string line, List<StoreCall>? calls = null)
     {
         var command = admin.Start(line);
+        command.Calls = calls;
         _ = await World.Scheduler.RunAsync(TimeSpan.FromDays(1), () => !command.Job.IsAlive);
         Require(command.Job.ExitCode == 0, $"{command.Args[0]} fails", string.Join('|', command.Job.Output.Take(5)));
         return command;
@@ -166,7 +167,10 @@ internal sealed class TapeFigures(TapeAdministrator admin, Action<string> print)
         string paths = string.Join(' ', wanted.Select(file => $"~{file.Links[0].Name}"));
         _ = await RunAsync("run --once");
         _ = await RunAsync($"release {paths}");
+
+        // The service must be the mover, because the command is killed.
         _ = admin.Start("run");
+        _ = await World.Scheduler.RunAsync(TimeSpan.FromSeconds(10), () => false);
         _ = await RunAsync("tape flush --evict");
         int deviation = Room.Cartridges.Max(one => Math.Abs(one.Objects.Count - (2 * count)));
         Require(deviation < 20, "the cartridges do not have the stated fill", deviation);
@@ -216,14 +220,17 @@ internal sealed class TapeFigures(TapeAdministrator admin, Action<string> print)
 
     private async Task CountCallsAsync(int count)
     {
-        await admin.InstallAsync(new() { CartridgeCount = 1, BundleBytes = 1000 });
+        // Both recalls find their records in the index.
+        await admin.InstallAsync(new() { CartridgeCount = 1, BundleBytes = 1000, PackCount = 1 });
         var (few, many) = (await MeasureAsync(10), await MeasureAsync(count));
-        print($"(store calls, listed keys, SCSI commands) of a recall: {few} with 10 objects, {many} with {count}");
+        print($"(distinct store calls, blocks of runs, listed keys, SCSI commands) of a recall: {few} with 10 objects, "
+            + $"{many} with {count}");
         Require(
-            many.Calls <= 1.1 * few.Calls && many.Keys <= few.Keys + 10 && many.Commands <= few.Commands + 2,
+            many.Calls <= 1.1 * few.Calls && many.Blocks <= few.Blocks * Math.Log10(count)
+                && many.Keys <= few.Keys + 10 && many.Commands <= few.Commands + 2,
             "the work of a recall grows with the files on tape");
 
-        async Task<(int Calls, int Keys, int Commands)> MeasureAsync(int objectCount)
+        async Task<(int Calls, int Blocks, int Keys, int Commands)> MeasureAsync(int objectCount)
         {
             Enqueue("contents", objectCount, 100);
             admin.Files.Write("file", HugeBytes);
@@ -235,9 +242,13 @@ internal sealed class TapeFigures(TapeAdministrator admin, Action<string> print)
                 commands++;
                 return ScsiFault.None;
             };
-            var recall = await RunAsync("recall ~");
+            var recall = await RunAsync("recall ~", []);
             Require(commands > 0, "the recall needs no tape");
-            return (recall.CallCount, recall.ListedCount, commands);
+
+            // How often the command polls depends on the time that the drive takes.
+            int blocks = recall.Calls!.Count(call => call.Key.EndsWith(".run", StringComparison.Ordinal));
+            int calls = recall.Calls!.DistinctBy(call => (call.Verb, call.Key)).Count();
+            return (calls, blocks, recall.ListedCount, commands);
         }
     }
 }

@@ -1,11 +1,13 @@
 using System;
 using System.Linq;
+using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Simulation.Devices;
 using ScoutFs.Archiver.Simulation.Hosts;
 using ScoutFs.Archiver.Simulation.Models;
 using ScoutFs.Archiver.Simulation.Workloads;
+using ScoutFs.Archiver.Stores;
 using static ScoutFs.Archiver.Simulation.TapeWorkloads.TapeAdministrator;
 
 namespace ScoutFs.Archiver.Simulation.TapeWorkloads;
@@ -125,21 +127,27 @@ internal abstract class TapeHistory(TapeAdministrator admin)
     }
 
     // A repair replaces an object through the store's interface.
-    protected Task RewriteAsync(string key, byte[] bytes, bool deletesFirst = false)
-    {
-        var repair = new Invocation(World, Admin.Node, 0, ["verify"]);
-        repair.Job.Start(async end =>
+    protected Task RewriteAsync(string key, byte[] bytes, bool deletesFirst = false) => OnStoreAsync(
+        async (store, end) =>
         {
-            UniqueIds.Source.Value = World.Choices.NextGuid;
-            using var store = repair.OpenStore(repair.Settings.Store);
             if (deletesFirst)
                 await store.DeleteAsync(key, end);
             await using var writer = store.Create(key, bytes.Length);
             await writer.WriteAsync(bytes, end);
             await writer.CompleteAsync(end);
+        });
+
+    protected Task OnStoreAsync(Func<IObjectStore, CancellationToken, Task> work)
+    {
+        var command = new Invocation(World, Admin.Node, 0, ["verify"]);
+        command.Job.Start(async end =>
+        {
+            UniqueIds.Source.Value = World.Choices.NextGuid;
+            using var store = command.OpenStore(command.Settings.Store);
+            await work(store, end);
             return 0;
         });
-        return SucceedAsync(repair);
+        return SucceedAsync(command);
     }
 
     // The old mover's WRITE arrives when the new one has rewound the tape.

@@ -9,10 +9,13 @@ namespace ScoutFs.Archiver.Tests.Primitives;
 internal sealed class ProcessIdentityTests
 {
     [Test]
+    public void Process_ThatRuns_HasNotExited() =>
+        Assert.That(ProcessIdentity.Current.HasExited(Environment.ProcessId), Is.False);
+
+    [Test]
     [Platform("Linux")]
     public void Process_ThatItsParentHasNotReaped_HasExited()
     {
-        Assert.That(ProcessIdentity.Current.HasExited(Environment.ProcessId), Is.False);
         using var parent = Process.Start(
             new ProcessStartInfo("sh", ["-c", "sleep 0.2 & echo $!; exec sleep 9"]) { RedirectStandardOutput = true })!;
         int child = int.Parse(parent.StandardOutput.ReadLine()!, CultureInfo.InvariantCulture);
