@@ -55,10 +55,11 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
             if (entry is null || entry == tried)
             {
                 var lost = entry is null ? null : await Cache.FindPlaceAsync(entry, cancellationToken);
-                string hint =
-                    lost is null ? "" : $" \"scoutfs-archiver tape verify {lost.Barcode}\" may bring it back.";
+                string hint = lost is null
+                    ? "Scan any cartridge that \"scoutfs-archiver tape list\" shows as unscanned."
+                    : $"\"scoutfs-archiver tape verify {lost.Barcode}\" may bring it back.";
                 throw new StoreException(
-                    $"{key} is neither in {Name} nor readable on its tapes.{hint}", isMissing: true);
+                    $"{key} is neither in {Name} nor readable on its tapes. {hint}", isMissing: true);
             }
 
             // The check would read a large object from the cache a second time.

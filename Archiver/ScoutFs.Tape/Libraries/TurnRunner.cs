@@ -17,7 +17,9 @@ internal sealed class TurnRunner(
     // The places for which each drive has asked for a second opinion, and the last drive that has.
     private readonly HashSet<(DriveBay, int, long)> _asked = [];
     private DriveBay? _asker;
-    private int _doubtCount;
+
+    // The drives whose failure speaks against the cartridge or the robot.
+    private readonly HashSet<DriveBay> _witnesses = [];
 
     // The attempt has met data that it could not read, and has ended for a second opinion, or gone on.
     private bool _wantsOpinion;
@@ -73,10 +75,14 @@ internal sealed class TurnRunner(
         if (_wantsOpinion)
             return request with { Tried = [_asker = bay] };
 
-        // Two drives are enough to tell whether the cartridge or the robot is at fault.
+        // Two drives are enough to tell whether the cartridge or the robot is at fault, unless they are known to fail.
         bool isOfPair = failure.Fault is TapeFault.Medium or TapeFault.Library;
+        if (isOfPair && (failure.Fault == TapeFault.Library || bay.Health.Fault is null))
+            _ = _witnesses.Add(bay);
         var next = request with { Tried = [.. request.Tried, bay] };
-        if (isOfPair ? ++_doubtCount == 1 && queue.HasWitness(next) : queue.HasDrive(next, mustWork: false))
+        if (isOfPair && _witnesses.Count > 0
+            ? _witnesses.Count == 1 && queue.HasWitness(next)
+            : queue.HasDrive(next, mustWork: false))
             return next;
 
         // No other drive could give an opinion, so that of the first one counts.

@@ -24,6 +24,7 @@ internal sealed class DefectCases(TapeAdministrator admin) : TapeHistory(admin)
         Case("13-drive/only-drive-writes-nothing", one => one.FailOnlyDriveAsync()),
         Case("13-drive/label-is-not-forced", one => one.ForceInBadDriveAsync()),
         Case("13-drive/media-type-is-remembered", one => one.RememberTypeAsync()),
+        Case("13-drive/only-good-one-has-failed-last", one => one.FailGoodDriveOnceAsync()),
         Case("13-drive/disable", one => one.DisableAsync()),
         Case("13-drive/disabled-with-a-wanted-cartridge", one => one.WantStuckAsync()),
         Case("13-cartridge/unwritable", one => one.FailCartridgeAsync()),
@@ -150,6 +151,23 @@ internal sealed class DefectCases(TapeAdministrator admin) : TapeHistory(admin)
         Admin.Tapes.Plan(ScsiFault.None);
         _ = await ExpectAsync(0, $"tape enable {drive.Path}");
         await EndAsync();
+    }
+
+    // Two drives are broken, and then the third has a passing fault.
+    private async Task FailGoodDriveOnceAsync()
+    {
+        await BeginAsync(new() { DriveCount = 3 });
+        for (int count = 0; count < 2; count++)
+        {
+            Loaded.Defect = Defect.WritesNothing;
+            _ = await QueueAsync(1);
+            _ = await ExpectAsync(0, "tape flush");
+        }
+
+        _ = await QueueAsync(1);
+        _ = await StrikeAsync("tape flush", ScsiFault.Error, Operation.Write);
+        _ = await ExpectAsync(0, "tape flush");
+        await RequireUnblamedAsync();
     }
 
     private async Task WantStuckAsync()

@@ -360,7 +360,13 @@ internal sealed class TapeRun(World world)
         foreach (var cartridge in _admin.CartridgesOf(store))
         {
             _admin.Bring(store, cartridge);
-            _ = await _admin.RunAsync($"tape scan {cartridge.Barcode}", store);
+            if (await _admin.RunAsync($"tape scan {cartridge.Barcode}", store) is var scan
+                && TapeAdministrator.Prints(scan, "tape takeover"))
+            {
+                await _admin.FollowAsync(scan);
+                _admin.Bring(store, cartridge);
+                _ = await _admin.RunAsync($"tape scan {cartridge.Barcode}", store);
+            }
         }
 
         _ = await _admin.RunAsync("verify");
