@@ -32,9 +32,11 @@ internal sealed class ColdMetadataStore(IObjectStore inner, TimeProvider time) :
         var found = await Inner.AssessAsync(key, cancellationToken);
         if (key != StoreMark.Key || found is not { Fault: null } || IsRecent(_checked, CheckInterval))
             return found;
-        var records = ObjectKind.All.Where(kind => kind.IsArchivedData);
-        var sample = ListColdAsync(records, MaxSampled, cancellationToken);
-        if (await sample.FirstOrDefaultAsync(cancellationToken) is { } cold)
+        var numbers = await Inner.ListVolumesAsync(cancellationToken);
+        string?[] samples = await Task.WhenAll(ObjectKind.All.Where(kind => kind.IsArchivedData).Select(kind =>
+            ListColdAsync([kind], numbers, MaxSampled, cancellationToken).FirstOrDefaultAsync(cancellationToken)
+                .AsTask()));
+        if (Array.Find(samples, one => one is not null) is { } cold)
             return found with { Fault = $"{cold} in {Name} is in a class that needs a restore. {Advice}" };
         _checked = new(time.GetTimestamp());
         return found;
@@ -70,15 +72,18 @@ internal sealed class ColdMetadataStore(IObjectStore inner, TimeProvider time) :
         _requested = new(time.GetTimestamp());
         var kinds = ObjectKind.All.OrderBy(kind => (kind.Tape == OnTape.No, kind.Tape == OnTape.Versioned));
         await Parallel.ForEachAsync(
-            ListColdAsync(kinds, int.MaxValue, end).Where(other => other != key).Take(MaxRestores),
+            ListColdAsync(kinds, await Inner.ListVolumesAsync(end), int.MaxValue, end).Where(other => other != key)
+                .Take(MaxRestores),
             Concurrency.Of(ParallelCount, end),
             async (other, token) => await Inner.RequestRestoreAsync(other, token));
     }
 
     private async IAsyncEnumerable<string> ListColdAsync(
-        IEnumerable<ObjectKind> kinds, int maxListed, [EnumeratorCancellation] CancellationToken end)
+        IEnumerable<ObjectKind> kinds,
+        IReadOnlyList<ulong> numbers,
+        int maxListed,
+        [EnumeratorCancellation] CancellationToken end)
     {
-        var numbers = await Inner.ListVolumesAsync(end);
         foreach (var kind in kinds.Where(kind => !kind.MayBeCold))
         {
             foreach (string prefix in (kind.IsOfVolume ? numbers : [0]).Select(kind.PrefixOf))

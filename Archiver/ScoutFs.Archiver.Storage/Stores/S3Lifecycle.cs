@@ -80,16 +80,17 @@ internal sealed class S3Lifecycle(S3Store store, AmazonS3Client client, S3Locati
     {
         foreach (ulong fsid in await store.ListVolumesAsync(cancellationToken))
         {
-            foreach (string folder in ObjectKind.All.Where(kind => kind.IsArchivedData)
-                .Select(kind => kind.PrefixOf(fsid)).Distinct())
-            {
-                if (await store.ListAsync(folder, cancellationToken).FirstOrDefaultAsync(cancellationToken)
-                    is { Key: { } first }
-                    && await store.AssessAsync(first, cancellationToken) is { Fault: { } fault })
-                    return fault;
-            }
+            var folders = ObjectKind.All.Where(kind => kind.IsArchivedData).Select(kind => kind.PrefixOf(fsid));
+            if (Array.Find(await Task.WhenAll(folders.Distinct().Select(FindFaultAsync)), one => one is not null)
+                is { } fault)
+                return fault;
         }
 
         return null;
+
+        async Task<string?> FindFaultAsync(string folder) =>
+            await store.ListAsync(folder, cancellationToken).FirstOrDefaultAsync(cancellationToken) is { Key: { } first }
+                ? (await store.AssessAsync(first, cancellationToken))?.Fault
+                : null;
     }
 }

@@ -63,10 +63,17 @@ internal sealed class StoreWatchdog(string name, Func<Task<string?>> check, Time
     public async Task MeasureAsync(Func<Task> open)
     {
         long start = time.GetTimestamp();
-        await open();
-        _latencies.Enqueue(time.GetElapsedTime(start));
-        if (_latencies.Count > MaxLatencies)
-            _ = _latencies.TryDequeue(out _);
+        try
+        {
+            await open();
+        }
+        finally
+        {
+            // Before its transfers, a command may only have asked for objects that do not exist.
+            _latencies.Enqueue(time.GetElapsedTime(start));
+            if (_latencies.Count > MaxLatencies)
+                _ = _latencies.TryDequeue(out _);
+        }
     }
 
     /// <summary>Returns, once, why the latest call was abandoned.</summary>

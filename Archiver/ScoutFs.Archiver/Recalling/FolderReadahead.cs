@@ -68,19 +68,24 @@ internal sealed class FolderReadahead(
         // The file was released again, so this is another pass.
         if (reader is { IsBusy: false } && wait.Piece == 0 && reader.HasPassed(wait.Ino))
             (_readers, reader) = ([.. _readers.Except([reader])], null);
-        if (reader?.Last.Ino != wait.Ino)
+
+        // Only the first piece of each of its files was planned, so the plan begins again.
+        bool isWhole = wait.Piece > 0;
+        var outdated = isWhole && reader is { ReadsWholeFiles: false } ? reader : null;
+        if (outdated is not null || reader?.Last.Ino != wait.Ino)
         {
             if (await volume.PeekAsync([wait.Ino], cancellationToken) is not [var file]
                 || await _orders.FindAsync(file, cancellationToken) is not { } place)
                 return;
-            reader ??= await FindReaderAsync(wait.Program, place, cancellationToken) ?? new(wait.Program, place);
+            reader = outdated?.RestartAt(place) ?? reader
+                ?? await FindReaderAsync(wait.Program, place, cancellationToken) ?? new(wait.Program, place);
+            reader.ReadsWholeFiles |= isWhole;
             reader.Add(wait.Ino, Math.Min(file.Inode.Size, LimitOf(reader)));
             reader.Reach(wait.Ino);
             reader.Last = place;
         }
 
-        reader.ReadsWholeFiles |= wait.Piece > 0;
-        _readers = [reader, .. _readers.Except([reader]).Take(MaxReaders - 1)];
+        _readers = [reader, .. _readers.Where(one => one != reader && one != outdated).Take(MaxReaders - 1)];
         if (reader is { Frontier: { } frontier, IsBilled: false })
             await PlanAsync(reader, frontier, cancellationToken);
     }

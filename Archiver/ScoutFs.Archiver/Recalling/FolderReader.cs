@@ -50,6 +50,15 @@ internal sealed class FolderReader(string program, FolderOrders.Place first)
     /// <summary>Whether a job is queued or running for it. Thread-safe.</summary>
     public bool IsBusy => Volatile.Read(ref _pendingCount) > 0;
 
+    /// <summary>The same program at one of its files, without any plan.</summary>
+    public FolderReader RestartAt(FolderOrders.Place place) => new(program, place)
+    {
+        Frontier = Frontier is null ? null : place,
+        Order = Order,
+        Top = Top,
+        IsBilled = IsBilled,
+    };
+
     /// <summary>Whether a file is one of its own. Thread-safe.</summary>
     public bool Has(ulong ino) => _files.ContainsKey(ino);
 

@@ -75,10 +75,11 @@ internal sealed class CopyEvidence(IObjectStore store, string location, TimeProv
     public static async Task<Assessment?> AssessAsync(
         IObjectStore store, string key, string? mapKey, CancellationToken cancellationToken)
     {
-        var data = await store.AssessAsync(key, cancellationToken);
-        return data is null || mapKey is null ? data
-            : await store.AssessAsync(mapKey, cancellationToken) is { } map ? data.And(map)
-            : null;
+        if (mapKey is null)
+            return await store.AssessAsync(key, cancellationToken);
+        var both = await Task.WhenAll(
+            store.AssessAsync(key, cancellationToken), store.AssessAsync(mapKey, cancellationToken));
+        return both is [{ } data, { } map] ? data.And(map) : null;
     }
 
     /// <summary>Runs a read of a copy that has an object of its own, and returns an assessment that is not newer than

@@ -34,6 +34,7 @@ internal sealed class TapeFigures(TapeAdministrator admin, Action<string> print)
         [
             Case("small/stream", one => one.StreamAsync(16 << 20, divisor: 32)),
             Case("small/recall", one => one.RecallAsync(40, wrapCount: 1, maxShare: 0.3)),
+            Case("small/folder", one => one.ReadFolderAsync(36, isByName: true)),
             Case("small/calls", one => one.CountCallsAsync(1000)),
             Scale("small/recovery", one => one.RecoverAsync(30, 40)),
             Scale("full/recovery", one => one.RecoverAsync(1000, 20)),
@@ -44,6 +45,7 @@ internal sealed class TapeFigures(TapeAdministrator admin, Action<string> print)
             Case("full/eight-drives", one => one.SustainAsync(8, 4, minShare: 7 * 0.47)),
             Case("full/recall-2TB", one => one.RecallAsync(1000, wrapCount: 32, maxShare: 0.2)),
             Case("full/recall-18TB", one => one.RecallAsync(1000, wrapCount: 280, maxShare: 0.5)),
+            Case("full/folder", one => one.ReadFolderAsync(360, isByName: false)),
             Case("full/calls", one => one.CountCallsAsync(30_000)),
         ];
 
@@ -195,6 +197,50 @@ internal sealed class TapeFigures(TapeAdministrator admin, Action<string> print)
         print($"{count} recalls from {CartridgeCount} cartridges with {wrapCount} wraps take {mounts} mounts and "
             + $"{time.TotalSeconds:0} s: {time / unsorted:0.000} of the {unsorted.TotalSeconds:0} s in arrival order");
         Require(mounts == CartridgeCount && time / unsorted <= maxShare, "recalls are not in tape order");
+    }
+
+    // A program reads a folder from two cartridges, one file after the other. Each file stands for 1 GiB. The order of
+    // the names alternates between the cartridges, and that of the listing does not.
+    private async Task ReadFolderAsync(int count, bool isByName)
+    {
+        admin.Node = admin.Node with { UsesContainers = false };
+        await admin.InstallAsync(new() { BundleBytes = 1, Length = (count + 6, 100), Delay = TimeSpan.FromDays(1) });
+        Room.Cartridges[1].WarningAt = Room.Cartridges[1].Capacity = int.MaxValue;
+        foreach (int number in Enumerable.Range(0, count))
+            admin.Files.Write($"d/{number:d3}", 32);
+        var files = admin.Volume.Files.OrderBy(file => isByName ? file.Links[0].Name : "", StringComparer.Ordinal)
+            .ToList();
+        _ = await RunAsync("run --once");
+        _ = admin.Start("run");
+        var recall = await MeasureAsync(() => RunAsync("recall ~"));
+        var read = await MeasureAsync(async () =>
+        {
+            foreach (var file in files.Select(file => file.Ino).Where(IsOffline))
+            {
+                admin.Volume.BeginWait(0, admin.Volume.Inodes[file]);
+                Require(await World.Scheduler.RunAsync(TimeSpan.FromHours(1), () => !IsOffline(file)), "a read hangs");
+            }
+        });
+        print($"a program reads {count} files with {read.Mounts} mounts in {read.Time.TotalSeconds:0} s, and recall "
+            + $"with {recall.Mounts} in {recall.Time.TotalSeconds:0} s");
+        Require(read.Mounts <= 2 * recall.Mounts && read.Time <= 2 * recall.Time, "a folder is not read ahead");
+
+        bool IsOffline(ulong ino) => admin.Volume.Inodes[ino].Offline != 0;
+
+        async Task<(int Mounts, TimeSpan Time)> MeasureAsync(Func<Task> work)
+        {
+            Room.Mechanics = new();
+            _ = await World.Scheduler.RunAsync(TimeSpan.FromSeconds(30), () => false);
+            _ = await RunAsync("release ~");
+            _ = await RunAsync("tape flush --evict");
+            var mounted = Room.Drives[0].Cartridge!;
+            Require(Room.TryTakeOut(mounted), "an idle drive is locked");
+            Room.PutIn(mounted);
+            Room.Mechanics = Mechanics.Realistic with { WrapBlocks = 120, Gap = Mechanics.TransferTime(512 << 20) };
+            var (start, mounts) = (Now, Room.Cartridges.Sum(one => one.MountCount));
+            await work();
+            return (Room.Cartridges.Sum(one => one.MountCount) - mounts, Now - start);
+        }
     }
 
     // A mover without any overhead, which reads no label and seeks straight to each block.

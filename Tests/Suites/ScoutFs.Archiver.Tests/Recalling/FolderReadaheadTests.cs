@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Recalling;
 using ScoutFs.Archiver.Settings;
@@ -70,6 +71,16 @@ internal sealed class FolderReadaheadTests
     }
 
     [Test]
+    public async Task Reader_ThatFirstWaitsForALaterPieceInItsSecondFile_GetsTheNextFilesWhole()
+    {
+        var files = AddFiles(Root, 3);
+        foreach (ulong ino in files)
+            _archive.Volume.Write(ino, _files[ino], new byte[ContentsPiece.MaxBytes + 1]);
+        _ = await ReadAsync([files[0], files[1], files[1]]);
+        Assert.That(Online, Does.Contain(files[2]));
+    }
+
+    [Test]
     public async Task RandomReads_Always_FetchLittleElse([Range(1UL, 3UL)] ulong seed)
     {
         var (files, prng) = (AddFiles(Root, 1000), new Prng(seed));
@@ -126,7 +137,8 @@ internal sealed class FolderReadaheadTests
         }),
     ];
 
-    // Releases all files, reads some, and returns how many had to be waited for. Inode 0 releases them again.
+    // Releases all files, reads some, and returns how many had to be waited for. Inode 0 releases them again, and
+    // a file that is named twice in a row is read at its second piece.
     private async Task<int> ReadAsync(IEnumerable<ulong> files, int startPercent = 90, Action? released = null)
     {
         await ReleaseAsync();
@@ -137,7 +149,7 @@ internal sealed class FolderReadaheadTests
         var readahead = new FolderReadahead(
             _archive.Volume, queue, _archive.Release with { StartPercent = startPercent }, _archive.Time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(End);
-        var (running, waits) = (queue.RunAsync(stop.Token), 0);
+        var (running, waits, last) = (queue.RunAsync(stop.Token), 0, 0UL);
         foreach (ulong ino in files.Where(ino => ino == 0 || _archive.Volume.Read(ino) is null))
         {
             if (ino == 0)
@@ -147,7 +159,8 @@ internal sealed class FolderReadaheadTests
             }
 
             waits++;
-            await readahead.FollowAsync(new RecallRequest(ino, 0, "cp", 0), End);
+            await readahead.FollowAsync(new RecallRequest(ino, ino == last ? 1UL : 0, "cp", 0), End);
+            last = ino;
             _ = await recall.RecallAsync(ino, 0, 4096, End);
             while (queue.PendingBytes > 0)
                 await Task.Delay(1, End);

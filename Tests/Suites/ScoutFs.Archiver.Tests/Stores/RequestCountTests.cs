@@ -92,6 +92,17 @@ internal sealed class RequestCountTests
             .Where((i, end) => new(rare.MayHaveAsync($"folder/{i}", end))).ToArrayAsync();
     }
 
+    [Test]
+    public async Task Latency_AfterOnlyMissingObjects_IsKnown()
+    {
+        var time = new FakeTimeProvider();
+        var watchdog = new StoreWatchdog("a", () => Task.FromResult<string?>(null), time) { IsOnlyStore = true };
+        using var distant = new SimulatedStore { Opening = _ => time.Advance(TimeSpan.FromMilliseconds(30)) };
+        using var store = new WatchedStore(distant, watchdog);
+        Assert.That(await store.ReadTextAsync("absent", None), Is.Null);
+        Assert.That(watchdog.Latency, Is.EqualTo(TimeSpan.FromMilliseconds(30)));
+    }
+
     [TestCase(0, 2, 4)]
     [TestCase(10, 2, 12)]
     [TestCase(30, 2, 24)]
