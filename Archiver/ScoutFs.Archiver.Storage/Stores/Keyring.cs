@@ -39,7 +39,8 @@ internal sealed class Keyring(IObjectStore store, string keyFile, SecretFiles fi
 
     /// <summary>The message for a store without a key.</summary>
     public string NoArchive =>
-        $"There is no archive in {store.Name}. Mount its disk, or run \"scoutfs-archiver init\".";
+        $"There is no archive in {store.Name}. Mount its disk, or run \"scoutfs-archiver init\". "
+        + StoreMark.LostCacheAdvice;
 
     // Unique, so that it cannot replace another store's key where the administrator keeps them.
     private string RecoveryFile =>

@@ -88,9 +88,10 @@ internal sealed class S3Lifecycle(S3Store store, AmazonS3Client client, S3Locati
 
         return null;
 
-        async Task<string?> FindFaultAsync(string folder) =>
-            await store.ListAsync(folder, cancellationToken).FirstOrDefaultAsync(cancellationToken) is { Key: { } first }
-                ? (await store.AssessAsync(first, cancellationToken))?.Fault
-                : null;
+        async Task<string?> FindFaultAsync(string folder)
+        {
+            var first = await store.ListAsync(folder, cancellationToken).FirstOrDefaultAsync(cancellationToken);
+            return first is { Key: { } key } ? (await store.AssessAsync(key, cancellationToken))?.Fault : null;
+        }
     }
 }

@@ -15,6 +15,10 @@ internal sealed record StoreMark
     /// <summary>The key of the mark.</summary>
     public const string Key = "scoutfs-archive.json";
 
+    /// <summary>Follows each advice to run <c>init</c> on an empty store, which would begin another archive.</summary>
+    public const string LostCacheAdvice =
+        "If it is the lost cache of a tape store, run \"scoutfs-archiver tape recover\" instead.";
+
     /// <summary>Where an encrypted store has the archive's mark. Its own mark identifies only the store.</summary>
     public const string EncryptedKey = Key + ".age";
 
@@ -98,8 +102,7 @@ internal sealed record StoreMark
         {
             throw new StoreException(
                 $"There is no archive in {store.Name}. Is its disk mounted? To create an archive, or if only "
-                + $"{Key} is lost, run "
-                + "\"scoutfs-archiver init\".",
+                + $"{Key} is lost, run \"scoutfs-archiver init\". {LostCacheAdvice}",
                 isMissing: true,
                 exception);
         }

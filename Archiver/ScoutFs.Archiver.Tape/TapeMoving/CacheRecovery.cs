@@ -124,7 +124,7 @@ internal sealed class CacheRecovery(TapePool pool)
         var at = DateTimeOffset.FromUnixTimeMilliseconds(last.Checkpoint?.Sequence ?? last.Sequence);
         return string.Join(' ', [
             $"The cache has the archive as of {at:u}, from {last.Barcode}.", .. gaps,
-            "Run \"scoutfs-archiver verify\", or \"rebuild\" if the volume is lost too."]);
+            "Run \"scoutfs-archiver run --once\" and \"verify\", or \"rebuild\" if the volume is lost too."]);
     }
 
     // Without a checkpoint, the first intact bundle gives the marks and keys.

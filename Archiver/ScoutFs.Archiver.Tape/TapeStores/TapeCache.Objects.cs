@@ -253,7 +253,7 @@ internal sealed partial class TapeCache
         async Task<(BundleEntry?, BundleEntry?)> LookUpAsync(PlaceManifest manifest)
         {
             var packed = await Index.FindKeyAsync(manifest, key, end);
-            var dead = packed is { Current: null, LastDead: { } last } ? new BundleEntry(NoChecksum, 0, last, key) : null;
+            BundleEntry? dead = packed is { Current: null, LastDead: { } last } ? new(NoChecksum, 0, last, key) : null;
             var entry = packed?.Current ?? dead;
             for (int count = 0; entry is not null && count < MaxSuccessors; count++)
             {

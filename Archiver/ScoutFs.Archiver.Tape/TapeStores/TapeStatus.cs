@@ -36,10 +36,11 @@ internal sealed record TapeStatus(
     public IReadOnlyList<DriveStatus>? Drives { get; init; }
 
     /// <summary>Asks an operator for a cartridge.</summary>
-    public string AskFor(string barcode) => $"The cartridge {barcode} is needed. "
-        + (Drives?.FirstOrDefault(drive => drive.Barcode == barcode) is { Name: var name }
-            ? $"It is in the disabled drive {name}. Take it out at the library's panel, or enable the drive."
-            : "Insert it into the drive, or into a port of the library and run \"scoutfs-archiver tape import\".");
+    public string AskFor(string barcode) => Drives?.FirstOrDefault(drive => drive.Barcode == barcode) is { } holder
+        ? $"The cartridge {barcode} is needed. It is in the disabled drive {holder.Name}. Take it out at the library's "
+            + "panel, or enable the drive."
+        : $"The cartridge {barcode} is needed. Insert it into the drive, or into a port of the library and run "
+            + "\"scoutfs-archiver tape import\".";
 
     /// <summary>Where a cartridge was last seen.</summary>
     public string LocationOf(string barcode) =>

@@ -58,7 +58,7 @@ internal sealed class StoreConnection(string location, string? archiveId, Func<I
         // Not "missing": an empty mount point proves nothing about the object that the caller wants.
         var mark = await StoreMark.FindAsync(store, cancellationToken) ?? throw new StoreException(
             $"There is no archive in {location}. Mount its disk. If the store is new or was replaced, run "
-            + "\"scoutfs-archiver init\".");
+            + $"\"scoutfs-archiver init\". {StoreMark.LostCacheAdvice}");
 
         if (mark.Id != archiveId)
         {

@@ -28,6 +28,8 @@ public sealed class SystemScsiBus : IScsiBus
     internal static TapeException CannotOpen(string path, string reason) =>
         new(TapeFault.Device, $"Cannot open {path}: {reason}") { IsOfPath = true };
 
-    internal static TapeException InUse(string path) =>
-        new(TapeFault.Reserved, $"Cannot open {path}: another process uses it, such as an archiver or a backup.");
+    internal static TapeException InUse(string path) => new(
+        TapeFault.Reserved,
+        $"Cannot open {path}: another process uses it, such as an archiver or a backup. If an archiver on this host "
+        + "was paused, continue or end it.");
 }

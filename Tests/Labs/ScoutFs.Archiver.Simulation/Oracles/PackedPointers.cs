@@ -16,7 +16,8 @@ internal static class PackedPointers
 {
     private const string Folder = "tape/runs/";
 
-    private static readonly ConditionalWeakTable<SimObject, List<(string Key, string? Version, bool IsDead)>> Parsed = [];
+    private static readonly ConditionalWeakTable<SimObject, List<(string Key, string? Version, bool IsDead)>>
+        Parsed = [];
 
     /// <summary>The current version of each key that has one there.</summary>
     public static Dictionary<string, string> Read(SimStore cache)

@@ -117,6 +117,7 @@ internal sealed class IndexCases(TapeAdministrator admin) : TapeHistory(admin)
         await FillAsync(Packing with { CartridgeCount = 6, DriveCount = 2 }, 3);
         var (oldest, files) = (Room[First], Room[First].Objects.Count);
         World.RestoreBackup(new SimStore(Cache.Name));
+        _ = await ExpectAsync(1, "recall ~", "tape recover");
         var recovery = await ExpectAsync(0, "tape recover");
         Require(!Prints(recovery, $"{First}: It has"), "a recovery scans a cartridge that its index covers", recovery);
         Require(!Prints(recovery, "cannot read"), "a recovery takes an empty cartridge for unreadable", recovery);
@@ -212,7 +213,7 @@ internal sealed class IndexCases(TapeAdministrator admin) : TapeHistory(admin)
         await RewriteAsync(Key, [2]);
         late.Job.Signal();
         await Admin.DrainAsync();
-        Require(Cache[SimStore.Pointers + Key] is null && Objects[Key]?.Bytes is [2], "a late deletion loses an object");
+        Require(Cache[SimStore.Pointers + Key] is null && Objects[Key]?.Bytes is [2], "a late deletion loses a key");
         await OnStoreAsync(async (store, end) => Require(
             await store.ListAsync(Key[..^3], end).AnyAsync(one => one.Key == Key, end), "a listing lacks an object"));
         await EndAsync();

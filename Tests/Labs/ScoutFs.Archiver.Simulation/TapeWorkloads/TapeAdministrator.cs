@@ -212,7 +212,7 @@ internal sealed partial class TapeAdministrator(World world)
                 return true;
             ResetOrphanedDrives();
             if (HasOperator && (Stores.Exists(store => store["tape/status"]?.Bytes.AsSpan().IndexOf("is stuck"u8) >= 0)
-                || world.Running.Any(command => command.Job.Output is [.., var last] && last.Contains(InDisabledDrive))))
+                || world.Running.Any(one => one.Job.Output is [.., var last] && last.Contains(InDisabledDrive))))
                 EmptyBrokenDrives();
             Stores.FindAll(NeedsTakeover).ForEach(store => Start("tape takeover", store));
             foreach (var store in Stores.Where(store => HasOperator && store["tape/status"] is not null))
