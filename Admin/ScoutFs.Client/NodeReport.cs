@@ -14,6 +14,9 @@ public sealed class NodeReport
     /// <summary>The ID of the data device; empty if the node is too old to report it.</summary>
     public required string DataDiskId { get; init; }
 
-    /// <summary>Human-readable reasons why files may be unreadable or the mount is impaired.</summary>
+    /// <summary>Human-readable reasons why files may be unreadable, or the mount is or will be impaired.</summary>
     public required IReadOnlyList<string> Problems { get; init; }
+
+    /// <summary>A stable code for each of them; empty if the node is too old to report codes.</summary>
+    public IReadOnlyList<string> ProblemCodes { get; init; } = [];
 }

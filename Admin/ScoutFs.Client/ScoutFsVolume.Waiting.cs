@@ -4,7 +4,6 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Grpc.Archive;
-using NodeOperation = ScoutFs.Cluster.Grpc.Archive.WaitingOperation;
 
 namespace ScoutFs.Client;
 
@@ -18,25 +17,7 @@ public sealed partial class ScoutFsVolume
         bool follows = false, CancellationToken cancellationToken = default) => Stub.ListAsync(
         Stub.ListWaiting,
         new WaitingRequest { Follows = follows },
-        piece => piece.Waiting.Select(static waiting => new WaitingReader
-        {
-            Id = waiting.Id,
-            Ino = waiting.Ino,
-            Offset = (long)waiting.Offset,
-            Operation = waiting.Operation switch
-            {
-                NodeOperation.Read => WaitingOperation.Read,
-                NodeOperation.Write => WaitingOperation.Write,
-                NodeOperation.ChangeSize => WaitingOperation.ChangeSize,
-                _ => WaitingOperation.Other,
-            },
-            Since = DateTimeOffset.FromUnixTimeMilliseconds(waiting.SinceMs),
-            ProcessId = (int)waiting.ProcessId,
-            Program = waiting.Program,
-            RequestOffset = (long)waiting.RequestOffset,
-            RequestLength = (long)waiting.RequestLength,
-            Reason = waiting.Reason,
-        }),
+        piece => piece.Waiting.Select(WaitingReader.Of),
         cancellationToken);
 
     /// <summary>Reports why a recall is delayed; "scoutfs recalls" shows the reason for 3 minutes.</summary>

@@ -119,6 +119,7 @@ public sealed partial class ScoutFsVolume : IDisposable
                 MetadataDiskId = report.MetadataDiskId,
                 DataDiskId = report.DataDiskId,
                 Problems = report.Problems,
+                ProblemCodes = report.ProblemCodes,
             };
         }
         catch (ScoutFsException exception) when (exception.Error == ScoutFsError.NodeTooOld)

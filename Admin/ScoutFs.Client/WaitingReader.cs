@@ -1,4 +1,6 @@
 using System;
+using ScoutFs.Cluster.Grpc.Archive;
+using NodeOperation = ScoutFs.Cluster.Grpc.Archive.WaitingOperation;
 
 namespace ScoutFs.Client;
 
@@ -45,6 +47,9 @@ public sealed class WaitingReader
     /// <summary>Process name of the caller; empty if the OS does not report it.</summary>
     public required string Program { get; init; }
 
+    /// <summary>The caller's UID in decimal, or its SID on Windows; empty if it is unknown.</summary>
+    public string User { get; init; } = "";
+
     /// <summary>Offset of the caller's whole request.</summary>
     public required long RequestOffset { get; init; }
 
@@ -54,4 +59,25 @@ public sealed class WaitingReader
     /// <summary>Why the recall is delayed, from <see cref="ScoutFsVolume.ExplainWaitingAsync"/>; may be
     /// empty.</summary>
     public string Reason { get; init; } = "";
+
+    internal static WaitingReader Of(Waiting waiting) => new()
+    {
+        Id = waiting.Id,
+        Ino = waiting.Ino,
+        Offset = (long)waiting.Offset,
+        Operation = waiting.Operation switch
+        {
+            NodeOperation.Read => WaitingOperation.Read,
+            NodeOperation.Write => WaitingOperation.Write,
+            NodeOperation.ChangeSize => WaitingOperation.ChangeSize,
+            _ => WaitingOperation.Other,
+        },
+        Since = DateTimeOffset.FromUnixTimeMilliseconds(waiting.SinceMs),
+        ProcessId = (int)waiting.ProcessId,
+        Program = waiting.Program,
+        User = waiting.User,
+        RequestOffset = (long)waiting.RequestOffset,
+        RequestLength = (long)waiting.RequestLength,
+        Reason = waiting.Reason,
+    };
 }

@@ -12,6 +12,9 @@ namespace ScoutFs.Driver;
 public readonly record struct ProgramRequest(
     ulong Ino, ulong Offset, ulong Length, DataWaitOp Op, int ProcessId, string Program)
 {
+    /// <summary>The caller's UID or SID; null if unknown.</summary>
+    public string? User { get; init; }
+
     /// <summary>Whether an engine operation that waits for a block may belong to this request.</summary>
     /// <remarks>A change can wait for any block of the file, so only reads are matched by range.</remarks>
     public bool MayBe(in DataWait wait)

@@ -22,6 +22,9 @@ public sealed class ArchiverStatus
         FailedFiles = [.. status["failed"].Items.Select(file => $"{file["path"].Text}: {file["cause"].Text}")];
         IsHealthy = status["healthy"].IsTrue;
         Problems = [.. status["problems"].Items.Select(problem => problem.Text)];
+        ProblemCodes = [.. status["problem_details"].Items.Select(problem => problem["code"].Text)];
+        UncopiedBytes = status["uncopied_bytes"].Number;
+        ExcludedBytes = status["excluded_bytes"].Number;
     }
 
     /// <summary>Where the volume is mounted.</summary>
@@ -59,4 +62,13 @@ public sealed class ArchiverStatus
 
     /// <summary>What needs attention.</summary>
     public string[] Problems { get; }
+
+    /// <summary>The stable code of each of these.</summary>
+    public string[] ProblemCodes { get; }
+
+    /// <summary>The length of the files that should have a copy, and have none.</summary>
+    public ulong UncopiedBytes { get; }
+
+    /// <summary>The length of the excluded files that have none.</summary>
+    public ulong ExcludedBytes { get; }
 }

@@ -20,6 +20,9 @@ internal sealed record MoverRecord
     /// <summary>It can replicate and scrub, which the first release could not.</summary>
     public bool Replicates { get; init; }
 
+    /// <summary>It counts usage and follows the volume's policy.</summary>
+    public bool Counts { get; init; }
+
     /// <summary>The newest archive format that it knows; 0: 3 or earlier.</summary>
     public int Format { get; init; }
 

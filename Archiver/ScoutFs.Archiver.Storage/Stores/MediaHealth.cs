@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using ScoutFs.Archiver.Primitives;
 
 namespace ScoutFs.Archiver.Stores;
 
@@ -14,7 +15,7 @@ internal sealed record MediaHealth(
     long QueuedBytes,
     IReadOnlyList<string> Activities,
     IReadOnlyList<string> Wanted,
-    IReadOnlyList<string> Problems)
+    IReadOnlyList<Problem> Problems)
 {
     /// <summary>A message for each drive that lacks a protection against overwriting.</summary>
     public IReadOnlyList<string> Weaknesses { get; init; } = [];

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using ScoutFs.Archiver.Primitives;
 
 namespace ScoutFs.Archiver.Stores;
 
@@ -10,7 +11,8 @@ internal sealed class ObjectKind
 {
     /// <summary>The rows that other code names.</summary>
     public static readonly ObjectKind Label, Volume, Reserve, SetupProbe, Rotated, Data, Map, Manifest, Index, Forward,
-        Part, Receipt, Damaged, Unverified, Verified, Heir, Rebuilt, Announced, Problem, Restore, Deleted, Abandoned;
+        Part, Receipt, Damaged, Unverified, Verified, Heir, Rebuilt, Announced, Problem, Restore, Deleted, Abandoned,
+        Journal;
 
     private const string AnyVolume = "*/";
 
@@ -33,6 +35,7 @@ internal sealed class ObjectKind
         new("unfinished/", Role.Bookkeeping, Rewrite.Seldom, OnTape.No),
         new("tiering/", Role.Bookkeeping, Rewrite.Never, OnTape.No),
         new("rehydrated/", Role.Bookkeeping, Rewrite.Seldom, OnTape.No),
+        Journal = new("journal/", Role.Bookkeeping, Rewrite.Never, OnTape.No),
 
         // A volume's data and records.
         Data = new("*/contents/", Role.FileData, Rewrite.Never, OnTape.Versioned),

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.TapeStores;
@@ -24,7 +25,7 @@ internal static class TapeHealth
     {
         var status = await cache.ReadStatusAsync(end);
         bool isRunning = status.Time is not null, isOverdue = false;
-        List<string> problems = [.. status.Wanted.Select(status.AskFor), .. status.Problems];
+        List<string> problems = [.. status.Problems];
         problems.AddRange(status.Conflicts ?? []);
         var drives = await cache.ReadDrivesAsync(end);
         problems.AddRange(drives.Select(drive => drive.FindProblem()).OfType<string>());
@@ -56,8 +57,10 @@ internal static class TapeHealth
             problems.Add("Data waits for tape, but no cartridge is open. Run \"scoutfs-archiver tape label BARCODE\".");
         if (isOverdue)
             problems.Add($"Data is overdue for tape. {(isRunning ? $"See the log on {status.Host}." : NoMover)}");
-        return new MediaHealth(
-            isRunning ? status.Host : null, bytes, status.Activities, status.Wanted, [.. problems.Distinct()])
+        var all = status.Wanted.Select(barcode => new Problem("cartridge-needed", status.AskFor(barcode), barcode))
+            .Concat(problems.Select(message => new Problem("tape", message)))
+            .DistinctBy(problem => problem.Message);
+        return new MediaHealth(isRunning ? status.Host : null, bytes, status.Activities, status.Wanted, [.. all])
         {
             Weaknesses = status.Weaknesses ?? [],
             LostAt = lostAt is { } at ? DateTimeOffset.FromUnixTimeSeconds(at.ToUnixTimeSeconds()) : null,

@@ -5,6 +5,7 @@ using System.Linq;
 using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Accounting;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
@@ -81,6 +82,9 @@ internal sealed class ChangeArchiver(
 
     /// <summary>Called when a store that otherwise works has refused a file.</summary>
     public Action? StoreFailed { get; init; }
+
+    /// <summary>Whether a call waits for space. Counting a failed file would then hide it from that work.</summary>
+    public Func<bool> IsAwaited { get; init; } = () => false;
 
     /// <summary>Interlocked: the offline blocks of the files that a mover's instances are recalling.</summary>
     public StrongBox<long> ReservedBlocks { get; init; } = new();
@@ -357,7 +361,8 @@ internal sealed class ChangeArchiver(
         {
             string? path = await volume.TryFindPathAsync(ino, cancellation);
             bool isDamaged = exception is VolumeCallException { IsDamaged: true };
-            positions.Fail(ino, seqs[ino], exception.Message, path, isDamaged);
+            if (seqs.TryGetValue(ino, out ulong seq))
+                positions.Fail(ino, seq, exception.Message, path, isDamaged);
             await ReportAsync(ino, exception, cancellation);
         }
     }
@@ -466,7 +471,7 @@ internal sealed class ChangeArchiver(
         NeedsCopy(file) || (file.IsPinned && file.Inode.OfflineBlocks > 0);
 
     private static bool NeedsCopy(InodeDescription file) =>
-        FilePlan.ForArchiving(file.Inode, InodeRecords.TagOf(file), isExcluded: false).Step
+        FilePlan.ForArchiving(file.Inode, InodeRecords.TagOf(file)).Step
             is FileStep.Copy or FileStep.RecallAndCopy;
 
     // What is left out here is copied by itself, which also reports why it fails.
@@ -498,6 +503,7 @@ internal sealed class ChangeArchiver(
         var mutex = new Lock();
         var records = new List<InodeRecord>(files.Length);
         var tags = new List<TagChange>(files.Length);
+        var counted = new List<InodeDescription>(files.Length);
 
         // A file that needs no I/O takes less time than handing it to another thread.
         var isReady = files.ToLookup(
@@ -511,21 +517,7 @@ internal sealed class ChangeArchiver(
             await busy.Mark(cancellation);
         await AddDirectoriesAsync(records, cancellation);
         await RecordAsync(fsid, records, cancellation);
-        if (tags.Count == 0)
-            return 0;
-        foreach (var (ino, exception) in await volume.SetTagsAsync(tags, cancellation))
-        {
-            // Files deleted in the meantime are left for cleaning to detect.
-            if (exception.Fault == VolumeFault.Lost)
-                throw exception;
-            if (exception.Fault == VolumeFault.Refused)
-                await fail(ino, exception);
-        }
-
-        // Its seq is that of the transaction which is open after all tags were written. If it was deleted, none may
-        // be open, and an idle volume would never reach the next seq.
-        var last = await volume.FindInodeAsync(tags[^1].Ino, cancellation);
-        return last?.MetaSeq ?? await volume.CommitAsync(cancellation);
+        return await TagAsync(tags, counted, fail, cancellation);
 
         async Task ArchiveOneAsync(InodeDescription file, Action uploaded, CancellationToken cancellationToken)
         {
@@ -540,6 +532,7 @@ internal sealed class ChangeArchiver(
                 lock (mutex)
                 {
                     batch.OpenCount.Value--;
+                    counted.Add(tag is null ? file : file.After(tag));
                     if (record is not null)
                         records.Add(record);
                     if (tag is not null)
@@ -553,16 +546,47 @@ internal sealed class ChangeArchiver(
             catch (Exception exception) when (exception is DamagedCopyException
                 or VolumeCallException { Fault: VolumeFault.Refused } or StoreException { IsLoss: true })
             {
-                await fail(file.Inode.Ino, exception);
+                await FailAsync(file, exception);
             }
             catch (StoreException exception)
             {
                 // If the probe fails too, the store is down and the batch ends. Otherwise only this file fails.
                 await store.ProbeAsync(fsid, cancellationToken);
                 StoreFailed?.Invoke();
-                await fail(file.Inode.Ino, exception);
+                await FailAsync(file, exception);
             }
         }
+
+        Task FailAsync(InodeDescription file, Exception exception)
+        {
+            lock (mutex)
+                counted.AddRange(IsAwaited() ? [] : [file]);
+            return fail(file.Inode.Ino, exception);
+        }
+    }
+
+    // Returns the seq with which the tags and the derived xattrs are durable.
+    private async Task<ulong> TagAsync(
+        List<TagChange> tags, List<InodeDescription> counted, Func<ulong, Exception, Task> fail, CancellationToken end)
+    {
+        foreach (var (ino, exception) in tags.Count == 0 ? [] : (await volume.SetTagsAsync(tags, end)).ToList())
+        {
+            // Files deleted in the meantime are left for cleaning to detect.
+            if (exception.Fault == VolumeFault.Lost)
+                throw exception;
+            if (exception.Fault == VolumeFault.Refused)
+                await fail(ino, exception);
+            _ = counted.RemoveAll(file => file.Inode.Ino == ino);
+        }
+
+        var derived = await DerivedXattrs.UpdateAsync(volume, counted, fail, end);
+        if (tags.Count + derived.Count == 0)
+            return 0;
+
+        // Its seq is that of the transaction which is open after all were written. If it was deleted, none may be
+        // open, and an idle volume would never reach the next seq.
+        var last = await volume.FindInodeAsync(derived.Count > 0 ? derived[^1].Ino : tags[^1].Ino, end);
+        return last?.MetaSeq ?? await volume.CommitAsync(end);
     }
 
     private async Task ReportAsync(ulong ino, Exception exception, CancellationToken cancellationToken) =>
@@ -618,7 +642,7 @@ internal sealed class ChangeArchiver(
         var old = InodeRecords.TagOf(file);
         var plan = member is null
             ? await _excluded.PlanAsync(volume, file, cancellationToken)
-            : FilePlan.ForArchiving(inode, old, isExcluded: false);
+            : FilePlan.ForArchiving(inode, old);
 
         // A restored file that has become corrupt must not get its own copy from the volume.
         if (plan.Step == FileStep.Copy && DataComparer.CurrentCopyOf(file) is { } known

@@ -15,8 +15,8 @@ using ScoutFs.Archiver.Volumes;
 namespace ScoutFs.Archiver.Archiving;
 
 /// <summary>Queues files that are no longer excluded. Not thread-safe.</summary>
-/// <remarks>Neither new patterns nor the rename of a directory change a file, so the change feed does not list it.
-/// Changing its tag does.</remarks>
+/// <remarks>Neither new patterns or rules nor the rename of a directory change a file, so the change feed does not list
+/// it. Changing its tag does.</remarks>
 internal sealed class ExclusionReview(
     IArchiveVolume volume, ArchiveView store, IReadOnlyList<string> patterns, MoverReport report)
 {
@@ -24,11 +24,24 @@ internal sealed class ExclusionReview(
     private readonly string _policy = "exclude\n" + string.Concat(
         patterns.Order(StringComparer.Ordinal).Select(line => line + "\n"));
 
+    // The rules about copies at the last two reviews; null: unknown. An archiver may have followed the earlier ones
+    // during the first review after a change.
+    private (string? Before, string? Last) _rules;
+
     /// <summary>Whether <see cref="GatewayFlags.NoCopy"/> excludes files too.</summary>
     public bool ServesGateway { get; init; }
 
-    /// <summary>A rename of a directory can end the exclusion of a file.</summary>
-    public bool NeedsRepeating => _excluded.NeedsPaths;
+    /// <summary>Whether <see cref="ReviewAsync"/> must follow now: after a change of the rules, and at intervals
+    /// if the rename of a directory can end an exclusion.</summary>
+    public async Task<bool> IsDueAsync(bool isTime, CancellationToken cancellationToken)
+    {
+        var policy = await volume.GetPolicyAsync(isFresh: true, cancellationToken);
+        string rules = string.Concat(policy.Rules.Where(rule => rule.IsCopied is not null).Select(VolumePolicy.TextOf));
+        bool isDue = rules != _rules.Last || (isTime && (_excluded.NeedsPaths || rules != "" || _rules.Before != ""));
+        if (isDue)
+            _rules = (_rules.Last ?? rules, rules);
+        return isDue;
+    }
 
     /// <summary>Checks all archived files if the patterns or name rules are new. That also finds excluded files that
     /// are not in the index: those of an older archiver, and of a volume of format version 1.</summary>

@@ -81,11 +81,12 @@ internal sealed class CatalogueCleaner(
             $"Other archivers keep cleaning {store.Name}, or restoring from it. Try again when they have finished.");
     }
 
-    /// <summary>Records the time of a cleaning, restores the reserves of the stores, and moves data to its tier.
-    /// </summary>
+    /// <summary>Records the time of a cleaning, expires the journal, restores the reserves of the stores, and moves
+    /// data to its tier.</summary>
     public async Task FinishAsync(ulong fsid, CancellationToken cancellationToken)
     {
         await MaintenanceTimes.NoteCleanedAsync(store, fsid, time, cancellationToken);
+        await JournalObjects.ExpireAsync(store.Set, volume.Fsid, cancellationToken);
         foreach (var one in store.Set.All.Where(one => one.Fault is null))
         {
             await one.Reserve.RequireAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -1,9 +1,11 @@
 using System;
+using System.Collections.Generic;
 using System.CommandLine;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Explorer;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Hosting;
@@ -15,7 +17,24 @@ internal sealed class ArchiverCommand(ArchiverHost host, string name, string des
 {
     private const string Config = "--config";
 
+    // The commands that the journal records, besides the files that any command recalls, releases or restores.
+    private static readonly HashSet<string> Changes =
+    [
+        "pin", "unpin", "restore", "clean", "retention", "adopt", "retire", "rebuild", "upgrade", "add-key",
+        "remove-key", "usage", "policy set", "policy remove", "quota set", "quota remove", "tape label", "tape reuse",
+        "tape forget", "tape import", "tape export", "tape close", "tape reopen", "tape repack", "tape disable",
+        "tape enable", "tape takeover", "tape upgrade", "tape recover",
+    ];
+
     private (Func<ParseResult, bool> Applies, Func<ParseResult, CancellationToken, Task<int>> Run)? _request;
+
+    /// <summary>The option without which the command changes nothing; null: there is none.</summary>
+    public Option? ChangingOption { get; set; }
+
+    private string Words =>
+        Parents.FirstOrDefault() is { } group && group.Parents.Any() ? $"{group.Name} {Name}" : Name;
+
+    private Actor Actor => new(host.User, $"scoutfs-archiver {Words}");
 
     /// <summary>Rejects empty paths and unknown options, which the parser would take for paths: a command must not
     /// change files although the user typed "--dry-run".</summary>
@@ -87,9 +106,8 @@ internal sealed class ArchiverCommand(ArchiverHost host, string name, string des
     public Command WithStores(Func<TrackedStores, ParseResult, CancellationToken, Task<int>> run) =>
         WithAction((parse, end) =>
         {
-            var stores = new TrackedStores(host);
-            string words = Parents.FirstOrDefault() is { } group && group.Parents.Any() ? $"{group.Name} {Name}" : Name;
-            return stores.TrackAsync(parse.GetValue<string?>(Config), words, () => run(stores, parse, end));
+            var stores = new TrackedStores(host) { Change = IsChange(parse) ? (Actor, ArgumentsOf(parse)) : null };
+            return stores.TrackAsync(parse.GetValue<string?>(Config), Words, () => run(stores, parse, end));
         });
 
     /// <summary>The same for an action on the configured volume, or that of an operand, and the archive. Its failures
@@ -104,16 +122,41 @@ internal sealed class ArchiverCommand(ArchiverHost host, string name, string des
                 && parse.GetValue(paths)?.Any(VerbAddress.IsOfOtherUser) == true)
             {
                 throw new NodeException(
-                    $"Only an administrator can run \"{Name}\". The archiver copies changed files by itself, and "
+                    $"Only an administrator can run \"{Words}\". The archiver copies changed files by itself, and "
                     + "\"scoutfs-archiver state\" shows the state of your files.",
                     ExitCodes.Usage);
             }
 
             await using var session = await ArchiverSession.OpenAsync(
                 host, parse.GetValue<string?>(Config), end, volume is null ? null : parse.GetRequiredValue(volume));
-            bool isDry = Options.OfType<Option<bool>>().Any(flag => flag.Name == "--dry-run" && parse.GetValue(flag));
-            return await (isDry || Name is "status" or "state"
-                ? run(session, parse, end)
-                : session.Stores.Failures.TrackAsync(session.Volume, Name, () => run(session, parse, end)));
+            session.BeginJournal(Actor);
+            int? exitCode = null;
+            try
+            {
+                exitCode = await (IsDry(parse) || Name is "status" or "state" or "usage" or "history"
+                    ? run(session, parse, end)
+                    : session.Stores.Failures.TrackAsync(session.Volume, Words, () => run(session, parse, end)));
+                return exitCode.Value;
+            }
+            catch (NodeException)
+            {
+                // The command was refused.
+                exitCode = ExitCodes.Usage;
+                throw;
+            }
+            finally
+            {
+                if (IsChange(parse) && exitCode != ExitCodes.Usage)
+                    session.Stores.Journal.NoteCommand(ArgumentsOf(parse) + (exitCode == 0 ? "" : " (failed)"));
+            }
         });
+
+    private string ArgumentsOf(ParseResult parse) =>
+        string.Join(' ', parse.Tokens.Skip(Words.Split(' ').Length).Select(token => token.Value));
+
+    private bool IsDry(ParseResult parse) =>
+        Options.OfType<Option<bool>>().Any(flag => flag.Name == "--dry-run" && parse.GetValue(flag));
+
+    private bool IsChange(ParseResult parse) =>
+        Changes.Contains(Words) && !IsDry(parse) && (ChangingOption is null || parse.GetResult(ChangingOption) is { });
 }

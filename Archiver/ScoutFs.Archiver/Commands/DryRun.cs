@@ -1,5 +1,7 @@
 using System;
+using System.Collections.Generic;
 using System.Globalization;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
@@ -8,6 +10,7 @@ using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Releasing;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Sharing;
+using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
 
@@ -49,22 +52,27 @@ internal static class DryRun
         {
             Console.WriteLine(refusal);
         }
-        else if (space.UsedPercent >= settings.Release.StartPercent)
+        else
         {
             ulong target = space.TotalBlocks / 100 * (ulong)settings.Release.StopPercent;
             ulong used = space.TotalBlocks - space.FreeBlocks;
             var releaser = new SpaceReleaser(
                 volume, number, settings.Release, settings.Archive.Exclude, contents, report, session.Time);
-            await foreach (var file in releaser.ListCandidatesAsync(cancellationToken))
+            var seen = new HashSet<ulong>();
+            bool isFull = space.UsedPercent >= settings.Release.StartPercent;
+            var needed = releaser.ListCandidatesAsync(cancellationToken).TakeWhile(_ => used > target);
+            var candidates = (isFull ? needed : AsyncEnumerable.Empty<IndexedFile>())
+                .Select(file => (file, settings.Release))
+                .Concat(releaser.ListDueAsync(cancellationToken)
+                    .Select(file => (file, settings.Release with { IsOnlyDue = true })));
+            await foreach (var (file, release) in candidates)
             {
-                if (used <= target)
-                    break;
                 var now = session.Time.GetUtcNow();
                 if (await excluded.PlanAsync(
                     volume, file.Ino, cancellationToken) is not var (inode, tag, _, isExcluded))
                     continue;
-                var policy = await settings.Release.ForFileAsync(volume, file.Ino, cancellationToken);
-                if (FilePlan.WhyNotRelease(inode, tag, isExcluded, policy, now) is not null)
+                var policy = await release.ForFileAsync(volume, inode, cancellationToken);
+                if (FilePlan.WhyNotRelease(inode, tag, isExcluded, policy, now) is not null || !seen.Add(file.Ino))
                     continue;
                 used -= Math.Min(used, inode.OnlineBlocks - policy.KeptBlocks);
                 releaseCount++;

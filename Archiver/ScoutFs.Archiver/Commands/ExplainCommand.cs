@@ -1,9 +1,11 @@
 using System;
 using System.Collections.Generic;
 using System.CommandLine;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Stores;
@@ -22,8 +24,9 @@ internal static class ExplainCommand
         var command = new ArchiverCommand(
             host,
             "explain",
-            "Shows for each file where its copies are, what the archiver will do with it next, and why.");
-        var paths = command.AddOperand<string[]>("PATH", ArgumentArity.OneOrMore, "Files of the volume.");
+            "Shows for each file where its copies are, what the archiver will do with it next, and why. For a "
+            + "directory, it shows the rules.");
+        var paths = command.AddOperand<string[]>("PATH", ArgumentArity.OneOrMore, "Files or directories.");
         _ = command.AddConfig();
         return command.WithSession((session, parse, cancellationToken) =>
             RunAsync(session, parse.GetRequiredValue(paths), cancellationToken));
@@ -49,9 +52,13 @@ internal static class ExplainCommand
                 continue;
             }
 
+            foreach (string line in await ListRulesAsync(session, inode, cancellationToken))
+                Console.WriteLine(NameText.Escape($"  rule     {line}"));
+            if (inode.IsDirectory)
+                continue;
             Console.WriteLine($"  inode    {ino}, data_version {inode.DataVersion}, {inode.Size} bytes, "
                 + $"{inode.OnlineBlocks} blocks online, {inode.OfflineBlocks} offline");
-            var policy = await session.Settings.Release.ForFileAsync(session.Volume, ino, cancellationToken);
+            var policy = await session.Settings.Release.ForFileAsync(session.Volume, inode, cancellationToken);
             if (tag?.Copy is { } copy)
             {
                 foreach (string line in await CopyText.DescribeAsync(contents, copy, policy, cancellationToken))
@@ -64,14 +71,20 @@ internal static class ExplainCommand
             Console.WriteLine(
                 loss is null ? $"  archive  {Describe(plan.Step)}: {plan.Reason}" : $"  archive  incomplete: {loss}");
             var kept = await KeptFiles.FindAsync(session.Volume, described, cancellationToken);
+
+            // A rule with an age releases the file in the end, whatever its size.
+            var now = session.Time.GetUtcNow() + (policy.ReleaseAfter ?? TimeSpan.Zero);
             string? held = kept.GetValueOrDefault(ino)?.Text
-                ?? FilePlan.WhyNotRelease(inode, tag, isExcluded, policy, session.Time.GetUtcNow())
+                ?? FilePlan.WhyNotRelease(inode, tag, isExcluded, policy, now)
                 ?? (loss is null ? null : "Its copy is missing.")
                 ?? await LinuxReaders.WhyNotReleaseAsync(session.Volume, session.Settings.Release, cancellationToken);
-            Console.WriteLine(held is null
-                ? $"  release  when the volume is {session.Settings.Release.StartPercent} % full"
+            string when = policy.ReleaseAfter is { } age && tag is not null
+                ? $"from {ClockLog.TextOf(FilePlan.LastUse(inode, tag.Used, now - age) + (long)age.TotalSeconds)}"
+                : $"when the volume is {session.Settings.Release.StartPercent} % full";
+            Console.WriteLine(NameText.Escape(held is null
+                ? $"  release  {when}"
                     + (policy.KeepFirst == 0 ? "" : $", except for its first {policy.KeepFirst} bytes")
-                : $"  release  no: {held}");
+                : $"  release  no: {held}"));
         }
 
         return exitCode;
@@ -103,6 +116,25 @@ internal static class ExplainCommand
         return isOffline
             ? "No available store has its copy, so its offline data cannot be recalled."
             : "No available store has its copy. \"scoutfs-archiver archive\" copies it again.";
+    }
+
+    // In the order of their precedence. For a directory: those that can apply to any file below it.
+    private static async Task<IEnumerable<string>> ListRulesAsync(
+        ArchiverSession session, InodeState inode, CancellationToken end)
+    {
+        var (volume, release) = (session.Volume, session.Settings.Release);
+        var all = release.With(await volume.GetPolicyAsync(isFresh: false, end)).Policies;
+        var (names, owners) = ((await volume.GetNamesAsync(end)).Shared, new OwnerNames(volume.MountPoint));
+        var paths = all.Count == 0 ? [] : await volume.ListPathsAsync(inode.Ino, end);
+        string folder = paths is [[_, ..] first, ..] ? $"/{first.Trim('/')}/" : "/";
+        var rules = inode.IsDirectory
+            ? all.Where(rule => names.StartsWith(folder, rule.Path) || names.StartsWith(rule.Path, folder))
+                .OrderByDescending(rule => rule.Path.Length)
+            : paths.SelectMany(path => all.Matching(path, inode, names).Reverse()).Distinct();
+        var lines = rules.Select(rule => RuleText.Describe(rule, owners));
+        return inode.IsDirectory
+            ? lines.Append($"(default): copy, release when the volume is {release.StartPercent} % full")
+            : lines;
     }
 
     private static string Describe(FileStep step) => step switch

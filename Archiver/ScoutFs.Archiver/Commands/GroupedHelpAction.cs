@@ -14,7 +14,7 @@ internal sealed class GroupedHelpAction : SynchronousCommandLineAction
     public static string[] Everyday { get; } =
     [
         "init", "run", "status", "state", "explain", "archive", "release", "recall", "pin", "unpin", "versions",
-        "restore", "verify",
+        "restore", "verify", "usage", "history",
     ];
 
     /// <inheritdoc/>

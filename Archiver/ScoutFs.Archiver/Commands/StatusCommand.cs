@@ -9,6 +9,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Health;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Sharing;
 using ScoutFs.Hosting;
@@ -53,7 +54,7 @@ internal static class StatusCommand
         return problems.Count == 0 ? ExitCodes.Success : ExitCodes.Failed;
     }
 
-    private static IEnumerable<string> ListLines(ArchiverSession session, ArchiveStatus status, List<string> problems)
+    private static IEnumerable<string> ListLines(ArchiverSession session, ArchiveStatus status, List<Problem> problems)
     {
         string more = status.OpenChanges == ArchiveStatus.MaxCounted ? " or more" : "";
         yield return $"Volume   {session.Settings.Volume}, {status.UsedPercent:0.#} % full";
@@ -96,10 +97,14 @@ internal static class StatusCommand
                 + "within a year. \"scoutfs-archiver verify --cold\" reads them.";
         }
 
+        foreach (string message in status.IdleQuotaRules)
+            yield return $"Note     {message}";
         if (status.Times.Cleaned is { } cleaned)
             yield return $"Cleaned  {cleaned:u}";
         yield return $"Movers   {(status.Alive.Count == 0 ? "none" : string.Join(", ", status.Alive))}";
         yield return $"To do    {status.OpenChanges}{more} changed files";
+        yield return $"No copy  {(status.IsUncopiedPartial ? "at least " : "")}{ByteText.Of(status.UncopiedBytes)}"
+            + (status.ExcludedBytes > 0 ? $", and {ByteText.Of(status.ExcludedBytes)} that is excluded" : "");
         if (status.OldestChange is { } age)
             yield return $"Oldest   {(long)age.TotalHours}:{age:mm\\:ss} (h:mm:ss) unarchived";
         if (status.CleanRefusal is not null)
@@ -112,17 +117,21 @@ internal static class StatusCommand
             yield return $"Failed   {path}: {cause}";
         if (status.FailedCount - status.Failed.Count is > 0 and int others)
             yield return $"Failed   {others} more files, which the log names";
-        foreach (string problem in problems.DefaultIfEmpty("healthy"))
+        foreach (string problem in problems.Select(one => one.Message).DefaultIfEmpty("healthy"))
             yield return $"Health   {problem}";
     }
 
-    private static JsonObject ToJson(ArchiverSession session, ArchiveStatus status, List<string> problems) => new()
+    private static JsonObject ToJson(ArchiverSession session, ArchiveStatus status, List<Problem> problems) => new()
     {
         ["volume"] = session.Settings.Volume,
         ["fsid"] = status.Fsid.ToString("x16", CultureInfo.InvariantCulture),
         ["archive"] = session.Store.Name,
         ["used_percent"] = Math.Round(status.UsedPercent, 1),
         ["open_changes"] = status.OpenChanges,
+        ["uncopied_bytes"] = status.UncopiedBytes,
+        ["excluded_bytes"] = status.ExcludedBytes,
+        ["uncopied_is_partial"] = status.IsUncopiedPartial,
+        ["idle_quota_rules"] = new JsonArray([.. status.IdleQuotaRules]),
         ["release_refused"] = status.ReleaseRefusal,
         ["clean_refused"] = status.CleanRefusal,
         ["movers"] = new JsonArray([.. status.Alive]),
@@ -151,6 +160,7 @@ internal static class StatusCommand
         ["scrub"] = JsonSerializer.SerializeToNode(status.Scrub, PassJson.Default.ScrubState),
         ["lost_history"] = new JsonArray([.. status.Losses.Select(loss => loss.Message)]),
         ["healthy"] = problems.Count == 0,
-        ["problems"] = new JsonArray([.. problems]),
+        ["problems"] = new JsonArray([.. problems.Select(problem => problem.Message)]),
+        ["problem_details"] = new JsonArray([.. problems.Select(problem => problem.ToJson())]),
     };
 }

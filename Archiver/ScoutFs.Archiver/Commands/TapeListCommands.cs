@@ -42,7 +42,7 @@ internal static class TapeListCommands
             foreach (var (path, isChanger, vendor, product, serial) in devices)
             {
                 string type = isChanger ? "changer" : "drive";
-                Print(
+                TextTable.PrintLine(
                     parse.GetValue(json),
                     new()
                     {
@@ -135,7 +135,7 @@ internal static class TapeListCommands
                     ["size"] = inode.Size,
                     ["offline"] = inode.OfflineBlocks > 0,
                 };
-                Print(parse.GetValue(json), line, path);
+                TextTable.PrintLine(parse.GetValue(json), line, path);
             }
         });
     }
@@ -168,7 +168,7 @@ internal static class TapeListCommands
                 foreach (var ((name, barcode), (files, bytes)) in totals.Where(one => one.Key.Store == store.Name))
                 {
                     string at = status.LocationOf(barcode);
-                    Print(
+                    TextTable.PrintLine(
                         parse.GetValue(json),
                         new()
                         {
@@ -194,10 +194,6 @@ internal static class TapeListCommands
             }
         });
     }
-
-    /// <summary>Prints a line in one of its two forms.</summary>
-    public static void Print(bool isJson, JsonObject json, string text) =>
-        Console.WriteLine(isJson ? json.ToJsonString() : NameText.Escape(text.TrimEnd()));
 
     private static FileLocating MakeLocating(
         ArchiverSession session, List<StoreSettings> stores, Func<InodeState, ArchiveStore, string, Task> found) =>
@@ -240,7 +236,7 @@ internal static class TapeListCommands
             string size = known is null ? "" : ByteText.Of(
                 known.Bytes) + (live is { } bytes ? $", {ByteText.Of(bytes)} needed" : "");
             size += known is { IsWorm: true } ? ", WORM" : "";
-            Print(isJson, line, $"{store}  {barcode,-10} {state,-9} {location,-11} {size}  {note}");
+            TextTable.PrintLine(isJson, line, $"{store}  {barcode,-10} {state,-9} {location,-11} {size}  {note}");
         }
     }
 

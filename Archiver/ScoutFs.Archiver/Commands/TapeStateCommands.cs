@@ -110,7 +110,7 @@ internal static class TapeStateCommands
         };
         string media = string.Join(' ', health.Accepts.Concat(health.Rejects.Select(type => $"not {type}")));
         string text = $"{store}  {health.Name}  {state,-9} {now?.Barcode ?? "-",-10} {media}  {note ?? now?.Activity}";
-        TapeListCommands.Print(isJson, line, text);
+        TextTable.PrintLine(isJson, line, text);
     }
 
     private static void Print(bool isJson, string store, string id, TapeJob job, TapeJobReply reply, bool hasMover)
@@ -128,7 +128,7 @@ internal static class TapeStateCommands
             ["state"] = state,
             ["message"] = message,
         };
-        TapeListCommands.Print(
+        TextTable.PrintLine(
             isJson, line, $"{store}  {id}  {state,-9} {string.Join(' ', job.Subjects.Prepend(job.Verb))}  {message}");
     }
 }

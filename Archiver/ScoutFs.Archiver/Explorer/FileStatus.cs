@@ -28,9 +28,7 @@ internal sealed class FileStatus(IArchiveVolume volume, ExcludedPaths excluded, 
         {
             var inode = file.Inode;
             string place = inode.OfflineBlocks == 0 ? "Online" : inode.OnlineBlocks == 0 ? "Offline" : "Partly offline";
-            var plan = file.IsDamaged
-                ? FilePlan.ForMarked(file)
-                : FilePlan.ForArchiving(inode, file.Tag, await excluded.CoversAsync(volume, file, cancellationToken));
+            var plan = await excluded.PlanAsync(volume, file, cancellationToken);
             string pin = kept.ContainsKey(inode.Ino) ? ", always kept online" : "";
             string text = $"{place}{pin}, {ByteText.Of((long)inode.Size)}. {plan.Reason}";
             if (catalogue is not null)

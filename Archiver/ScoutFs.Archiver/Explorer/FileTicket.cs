@@ -2,6 +2,8 @@ using System;
 using System.Buffers.Binary;
 using System.IO;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
+using System.Security.Principal;
 using Microsoft.Win32.SafeHandles;
 using ScoutFs.Platform.Windows;
 
@@ -32,6 +34,7 @@ internal static class FileTicket
     private const uint IssueCode = 0xa5c00000 + (4 * 0x80c);
     private const uint CheckCode = 0xa5c00000 + (4 * 0x80d);
     private const uint MapCode = 0xa5c00000 + (4 * 0x80e);
+    private const uint MapIdCode = 0xa5c00000 + (4 * 0x80f);
     private const int CountBytes = sizeof(ulong);
     private const uint ShareAll = 7;
     private const uint OpenExisting = 3;
@@ -105,6 +108,19 @@ internal static class FileTicket
         return Array.ConvertAll(sids, sid => Kernel32.DeviceIoControl(root, MapCode, sid, output, out _)
             ? (BitConverter.ToUInt32(output), BitConverter.ToUInt32(output, sizeof(uint)))
             : (Nobody, Nobody));
+    }
+
+    /// <summary>Asks a mount for the SID that it shows for a UID or GID; null if it is too old for that.</summary>
+    /// <exception cref="IOException">The mount point cannot be opened.</exception>
+    [SupportedOSPlatform("windows")]
+    public static string? MapId(string mountPoint, uint id, bool isGroup)
+    {
+        using var root = OpenRoot(mountPoint);
+        byte[] input = [.. BitConverter.GetBytes(id), .. BitConverter.GetBytes(isGroup ? 1U : 0)];
+        byte[] output = new byte[CountBytes + SecurityIdentifier.MaxBinaryLength];
+        return Kernel32.DeviceIoControl(root, MapIdCode, input, output, out _)
+            ? new SecurityIdentifier(output, CountBytes).Value
+            : null;
     }
 
     // The caller closes it at once: an open handle would keep the volume in use.

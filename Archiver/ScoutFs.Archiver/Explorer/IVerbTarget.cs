@@ -18,6 +18,9 @@ internal interface IVerbTarget : IAsyncDisposable
     /// <summary>Records the failures of the request.</summary>
     FailureLedger Failures { get; }
 
+    /// <summary>Records the work of the request in the journal.</summary>
+    void BeginJournal(Actor actor);
+
     /// <summary>Whether the mount has issued each ticket.</summary>
     bool[] Check(byte[][] tickets);
 

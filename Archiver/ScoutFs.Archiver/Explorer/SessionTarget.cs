@@ -24,6 +24,9 @@ internal sealed class SessionTarget(ArchiverSession session) : IVerbTarget
     public FailureLedger Failures => session.Stores.Failures;
 
     /// <inheritdoc/>
+    public void BeginJournal(Actor actor) => session.BeginJournal(actor);
+
+    /// <inheritdoc/>
     public bool[] Check(byte[][] tickets) => FileTicket.Check(session.Volume.MountPoint, tickets);
 
     /// <inheritdoc/>

@@ -1,7 +1,9 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
+using System.IO.Pipes;
 using System.Linq;
+using System.Security.Principal;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.AdminApi;
@@ -124,6 +126,7 @@ internal sealed class VerbService(
         var peer = client as PeerStream;
         var request = await ReadAsync(client, first: null, cancellationToken);
         await using var target = await open(cancellationToken);
+        target.BeginJournal(new Actor(UserOf(client), $"scoutfs-archiver {CommandOf(request)}".TrimEnd()));
         if (request.Query is { } query)
         {
             if (Admit(request, target, client, progress) is { } user)
@@ -184,6 +187,22 @@ internal sealed class VerbService(
                 await work();
                 return progress.FailedCount > 0 ? ExitCodes.Failed : ExitCodes.Success;
             }
+        }
+    }
+
+    private static string UserOf(Stream client)
+    {
+        try
+        {
+            return client is PeerStream peer ? $"{peer.Uid}"
+                : OperatingSystem.IsWindows() && client is NamedPipeServerStream pipe
+                    ? new SecurityIdentifier(PipeUser.ListSids(pipe)[0], 0).Value
+                    : "";
+        }
+        catch (IOException)
+        {
+            // The tickets prove the rights of an anonymous client.
+            return "";
         }
     }
 

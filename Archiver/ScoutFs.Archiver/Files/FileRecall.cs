@@ -17,6 +17,9 @@ internal sealed class FileRecall(ContentsRecall recall, int parallelCount) : IFi
     /// <inheritdoc/>
     public bool IsRecalling => true;
 
+    /// <summary>The journal of its process.</summary>
+    public Journal Journal => recall.Stores.Journal;
+
     /// <summary>Waits before files on tape are tried again, given the reasons; null: they fail.</summary>
     public Func<IReadOnlyList<StoreException>, CancellationToken, Task>? Wait { get; init; }
 

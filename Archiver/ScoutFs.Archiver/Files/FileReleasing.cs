@@ -61,7 +61,7 @@ internal sealed class FileReleasing(
     {
         var policy = file.Inode.OnlineBlocks == 0
             ? null
-            : await releaser.FindPolicyAsync(file.Inode.Ino, cancellationToken);
+            : await releaser.FindPolicyAsync(file.Inode, cancellationToken);
         if (file.Inode is { OnlineBlocks: > 0, OfflineBlocks: 0 } && file.Inode.OnlineBlocks <= policy?.KeptBlocks)
             return FileResult.Skipped(FilePlan.KeptFirstReason);
         if (file.Inode.OnlineBlocks <= (policy?.KeptBlocks ?? 0))
@@ -70,8 +70,13 @@ internal sealed class FileReleasing(
             return FileResult.Skipped(kept.Text) with { UserMessage = kept.UserText };
         if (await excluded.CoversAsync(volume, file, cancellationToken))
             return FileResult.Skipped(FilePlan.ExcludedReason);
-        if (policy is not { KeptBy: null })
-            return FileResult.Skipped("The policy of its directory keeps it online.");
+        if (policy is not { WhyKept: null })
+        {
+            // The directory may be that of a hard link which a user cannot see.
+            const string Kept = "The policy of its directory keeps it online.";
+            return FileResult.Skipped(policy?.WhyKept ?? Kept) with { UserMessage = Kept };
+        }
+
         if (FilePlan.WhyNotRelease(file.Inode, file.Tag, isExcluded: false, null, time.GetUtcNow()) is { } reason)
         {
             return FileResult.Failed($"{reason} Run \"scoutfs-archiver archive\" first.") with

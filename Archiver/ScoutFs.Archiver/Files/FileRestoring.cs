@@ -4,6 +4,8 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Files;
@@ -39,6 +41,8 @@ internal sealed class FileRestoring(IArchiveVolume volume, FileRecall recall, IF
     public async Task RunAsync(
         IReadOnlyList<InodeDescription> inodes, Action<ulong, FileResult> finish, CancellationToken cancellationToken)
     {
+        foreach (var inode in inodes.Select(found => found.Inode).Where(inode => inode.IsFile))
+            recall.Journal.Note(JournalEvent.Restore, inode.Ino, inode.Size);
         var failed = new ConcurrentDictionary<ulong, string?>();
         _room ??= IsOffline ? 0 : CapacityOf(await volume.GetSpaceAsync(cancellationToken));
         var fitting = new List<InodeDescription>();

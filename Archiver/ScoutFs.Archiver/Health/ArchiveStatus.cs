@@ -4,6 +4,7 @@ using System.Linq;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Volumes;
@@ -92,7 +93,7 @@ internal sealed record ArchiveStatus
     public IReadOnlyList<string> Clones { get; init; } = [];
 
     /// <summary>What the daemon reports of its mount.</summary>
-    public IReadOnlyList<string> NodeProblems { get; init; } = [];
+    public IReadOnlyList<Problem> NodeProblems { get; init; } = [];
 
     /// <summary>The catalogue parts that a listing shows to be missing or damaged.</summary>
     public IReadOnlyList<CatalogueGap> Gaps { get; init; } = [];
@@ -109,54 +110,122 @@ internal sealed record ArchiveStatus
     /// <summary>The periods that were lost with a store.</summary>
     public IReadOnlyList<HistoryLoss> Losses { get; init; } = [];
 
+    /// <summary>The rules and quotas that have no effect.</summary>
+    public IReadOnlyList<Problem> PolicyProblems { get; init; } = [];
+
+    /// <summary>A message for each quota rule of another application for which nothing counts.</summary>
+    public IReadOnlyList<string> IdleQuotaRules { get; init; } = [];
+
+    /// <summary>The length of the files that should have a copy of their current data, and have none.</summary>
+    public long UncopiedBytes { get; init; }
+
+    /// <summary>The length of the excluded files that have none.</summary>
+    public long ExcludedBytes { get; init; }
+
+    /// <summary>Not all files are counted yet, so there may be more such bytes.</summary>
+    public bool IsUncopiedPartial { get; init; }
+
+    /// <summary>A problem of the mount, as <c>status</c> words it.</summary>
+    public static Problem OfNode(Problem problem) =>
+        problem with { Message = $"The volume has a problem: {problem.Message} See \"scoutfs status\"." };
+
     /// <summary>What an administrator must attend to; nothing when it is healthy.</summary>
-    public IEnumerable<string> ListProblems(ArchiverSettings settings)
+    public IEnumerable<Problem> ListProblems(ArchiverSettings settings) =>
+        ListStoreProblems(settings).Concat(ListWorkProblems(settings)).Concat(PolicyProblems);
+
+    private IEnumerable<Problem> ListStoreProblems(ArchiverSettings settings)
     {
         if (Refusal is not null)
-            yield return Refusal;
-        foreach (string problem in Stores.Select(store => store.FindProblem(settings.OverdueAfter)).OfType<string>())
+            yield return new("other-archive", Refusal);
+        foreach (var problem in Stores.Select(store => store.FindProblem(settings.OverdueAfter)).OfType<Problem>())
             yield return problem;
-        foreach (string problem in Stores.SelectMany(store => store.Media?.Problems ?? []))
-            yield return problem;
-        foreach (string problem in Clones.Concat(Damage.Values))
-            yield return problem;
+        foreach (var store in Stores)
+        {
+            foreach (var problem in store.Media?.Problems ?? [])
+                yield return problem.Subject.Length > 0 ? problem : problem with { Subject = store.Name };
+        }
+
+        foreach (string message in Clones)
+            yield return new("volume-diverged", message);
+        foreach (var (name, message) in Damage)
+            yield return new("archive-damaged", message, name);
         foreach (var loss in Losses.Where(loss => !loss.IsAccepted))
-            yield return loss.Message;
+            yield return new("history-lost", loss.Message);
         if (Gaps is [var gap, ..] && !Damage.Values.Any(text => text.Contains(gap.Message, StringComparison.Ordinal)))
-            yield return $"{gap.Message} \"scoutfs-archiver run\" or \"verify\" repairs the catalogue.";
-        foreach (string problem in Hangs.Concat(Failures))
-            yield return problem;
+        {
+            yield return new(
+                "catalogue-gap", $"{gap.Message} \"scoutfs-archiver run\" or \"verify\" repairs the catalogue.");
+        }
+
+        foreach (string message in Hangs)
+            yield return new("store-hangs", message);
+        foreach (string message in Failures)
+            yield return new("work-failed", message);
+    }
+
+    private IEnumerable<Problem> ListWorkProblems(ArchiverSettings settings)
+    {
         if (PoliciesDiffer)
-            yield return ReleasePolicies.Disagreement;
-        foreach (string problem in NodeProblems)
-            yield return $"The volume has a problem: {problem} See \"scoutfs status\".";
+            yield return new("archivers-differ", ReleasePolicies.Disagreement);
+        foreach (var problem in NodeProblems)
+            yield return OfNode(problem);
         if (Excludes.Count > 1)
         {
-            yield return $"The archivers differ in archive.exclude, {string.Join(" and ", Excludes)}, so some of those "
-                + "files have no copy. Give all nodes the same patterns, and restart their archivers.";
+            yield return new(
+                "archivers-differ",
+                $"The archivers differ in archive.exclude, {string.Join(" and ", Excludes)}, so some of those files "
+                + "have no copy. Give all nodes the same patterns, and restart their archivers.");
         }
 
         if (MarkedCount > 0)
         {
-            yield return $"{MarkedCount}"
-                + (MarkedCount == MaxMarked ? " or more" : "")
-                + " files are marked as damaged. \"scoutfs-archiver compare --marked\" names and checks them.";
+            yield return new(
+                "files-damaged",
+                $"{MarkedCount}{(MarkedCount == MaxMarked ? " or more" : "")} files are marked as damaged. "
+                + "\"scoutfs-archiver compare --marked\" names and checks them.");
         }
 
         if (FailedCount > 0)
-            yield return $"{FailedCount} files could not be archived.";
+            yield return new("files-failed", $"{FailedCount} files could not be archived.");
         if (OldestChange > settings.OverdueAfter)
-            yield return "The oldest unarchived change is overdue (status.overdueSeconds). See the archiver's log.";
+        {
+            yield return new(
+                "archiving-overdue",
+                "The oldest unarchived change is overdue (status.overdueSeconds). See the archiver's log.");
+        }
+
         foreach (string name in Dead)
-            yield return $"The archiver {name} stopped unexpectedly or hangs. See its log, and restart it.";
-        foreach (string problem in ListWaits(settings).Concat(ListOverdue(settings)))
+        {
+            yield return new(
+                "archiver-dead",
+                $"The archiver {name} stopped unexpectedly or hangs. See its log, and restart it.",
+                name);
+        }
+
+        foreach (var problem in ListWaits(settings).Select(message => new Problem("recall-waiting", message)))
+            yield return problem;
+        foreach (var problem in ListOverdue(settings))
             yield return problem;
         if (IsRebuilding)
-            yield return "A rebuild has not finished. If it is not running, repeat \"scoutfs-archiver rebuild\".";
+        {
+            yield return new(
+                "rebuild-unfinished",
+                "A rebuild has not finished. If it is not running, repeat \"scoutfs-archiver rebuild\".");
+        }
+
         if (IsRolledBack)
-            yield return "The store was rolled back, or is newly the first. \"scoutfs-archiver run\" completes it.";
+        {
+            yield return new(
+                "store-rolled-back",
+                "The store was rolled back, or is newly the first. \"scoutfs-archiver run\" completes it.");
+        }
+
         if (settings.Release.EmergencyPercent > 0 && UsedPercent >= settings.Release.EmergencyPercent)
-            yield return "The volume is above release.emergencyPercent. The archiver's log says what keeps it full.";
+        {
+            yield return new(
+                "volume-full",
+                "The volume is above release.emergencyPercent. The archiver's log says what keeps it full.");
+        }
     }
 
     private IEnumerable<string> ListWaits(ArchiverSettings settings)
@@ -182,21 +251,27 @@ internal sealed record ArchiveStatus
     }
 
     // Work may take as long as its interval before it is overdue.
-    private IEnumerable<string> ListOverdue(ArchiverSettings settings)
+    private IEnumerable<Problem> ListOverdue(ArchiverSettings settings)
     {
         if (HasLaterEpoch && Times.Checked is null)
         {
-            yield return "The volume was rolled back, and the copies of its offline files have not been checked since. "
-                + "\"scoutfs-archiver run\" or \"verify\" does that.";
+            yield return new(
+                "check-needed",
+                "The volume was rolled back, and the copies of its offline files have not been checked since. "
+                + "\"scoutfs-archiver run\" or \"verify\" does that.");
         }
 
         if (Stores.Any(store => store.Media?.LostAt > (Times.Checked ?? DateTimeOffset.MinValue)))
-            yield return "A cartridge was given up. Run \"scoutfs-archiver verify\" to replace its copies.";
+        {
+            yield return new(
+                "check-needed", "A cartridge was given up. Run \"scoutfs-archiver verify\" to replace its copies.");
+        }
 
         if (IsOverdue(Times.SinceCleaning(Time), settings.Clean.Every))
         {
-            yield return "Cleaning is overdue (clean.everyHours). See the archiver's log, or run \"scoutfs-archiver "
-                + "clean\".";
+            yield return new(
+                "cleaning-overdue",
+                "Cleaning is overdue (clean.everyHours). See the archiver's log, or run \"scoutfs-archiver clean\".");
         }
 
         var scrubbed = (Scrub.Finished > 0 ? Scrub.Finished : Scrub.Started) is > 0 and long seconds
@@ -204,8 +279,10 @@ internal sealed record ArchiveStatus
             : Times.Began ?? Time;
         if (IsOverdue(Time - (Times.Verified > scrubbed ? Times.Verified.Value : scrubbed), settings.Scrub.Every))
         {
-            yield return "The scrub is overdue (scrub.everyHours). Keep an archiver running, raise scrub.bandwidth, or "
-                + "run \"scoutfs-archiver verify\".";
+            yield return new(
+                "scrub-overdue",
+                "The scrub is overdue (scrub.everyHours). Keep an archiver running, raise scrub.bandwidth, or run "
+                + "\"scoutfs-archiver verify\".");
         }
 
         bool IsOverdue(TimeSpan age, TimeSpan every) => every > TimeSpan.Zero && age > (2 * every) + settings.Overdue;

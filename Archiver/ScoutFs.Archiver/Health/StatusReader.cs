@@ -3,10 +3,12 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Accounting;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Sharing;
@@ -24,6 +26,9 @@ internal sealed class StatusReader(IArchiveVolume volume, ArchiveView store, Tim
 {
     /// <summary>Changes are counted up to this number.</summary>
     public int MaxCounted { get; init; } = ArchiveStatus.MaxCounted;
+
+    /// <summary>Whether the bytes without a copy are summed.</summary>
+    public bool MeasuresUncopied { get; init; } = true;
 
     /// <summary>Reads the current status.</summary>
     public async Task<ArchiveStatus> ReadAsync(
@@ -68,8 +73,21 @@ internal sealed class StatusReader(IArchiveVolume volume, ArchiveView store, Tim
             - (2 * (long)MoverGroup.Timeout.TotalSeconds);
         long now = time.GetUtcNow().ToUnixTimeSeconds();
         var forwarders = await Forwarders.ReadAsync(volume, cancellationToken);
+        var idle = await new VolumeQuotas(volume).ListIdleAsync(cancellationToken);
+        var backlog = MeasuresUncopied ? await UsageBacklog.ReadAsync(volume, positions, cancellationToken) : null;
+        var (uncopied, excluded) = backlog is null ? (0, 0) : await backlog.SumUncopiedAsync(volume, cancellationToken);
         return new ArchiveStatus
         {
+            UncopiedBytes = uncopied,
+            ExcludedBytes = excluded,
+            IsUncopiedPartial = backlog is not { HasMore: false }
+                || await UsageReport.IsRecountingAsync(volume, positions, cancellationToken),
+            IdleQuotaRules = [.. idle.Where(rule => !rule.IsOwn).Select(rule => rule.Message)],
+            PolicyProblems =
+            [
+                .. await PolicyCheck.ListProblemsAsync(volume, release, cancellationToken),
+                .. idle.Where(rule => rule.IsOwn).Select(rule => new Problem("quota-uncounted", rule.Message)),
+            ],
             Forwarders = forwarders,
             Fsid = space.Fsid,
             UsedPercent = space.UsedPercent,

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
@@ -35,12 +36,21 @@ internal sealed record StoreHealth(string Name, string Location, string? Fault)
     public MediaHealth? Media { get; init; }
 
     /// <summary>What an administrator must attend to; null: nothing.</summary>
-    public string? FindProblem(TimeSpan overdueAfter) =>
-        Fault is not null ? $"The store \"{Name}\" is unavailable: {Fault}"
-        : IsFull ? $"The store \"{Name}\" is full. Add space, and run \"scoutfs-archiver clean\"."
-        : RecoveryFault is not null ? $"Copies in the store \"{Name}\" do not count for a release. {RecoveryFault}"
-        : Lag > overdueAfter ? $"Replication to the store \"{Name}\" is overdue. See the archiver's log."
-        : null;
+    public Problem? FindProblem(TimeSpan overdueAfter) => this switch
+    {
+        { Fault: not null } => Unavailable(Name, Fault),
+        { IsFull: true } => new(
+            "store-full", $"The store \"{Name}\" is full. Add space, and run \"scoutfs-archiver clean\".", Name),
+        { RecoveryFault: not null } => new(
+            "store-unsafe", $"Copies in the store \"{Name}\" do not count for a release. {RecoveryFault}", Name),
+        _ when Lag > overdueAfter => new(
+            "replication-overdue", $"Replication to the store \"{Name}\" is overdue. See the archiver's log.", Name),
+        _ => null,
+    };
+
+    /// <summary>The problem of a store that cannot be used.</summary>
+    public static Problem Unavailable(string name, string fault) =>
+        new("store-unavailable", $"The store \"{name}\" is unavailable: {fault}", name);
 
     /// <summary>Checks all stores.</summary>
     /// <param name="stores">The stores.</param>

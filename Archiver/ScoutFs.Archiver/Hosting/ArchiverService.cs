@@ -3,7 +3,9 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Alerting;
 using ScoutFs.Archiver.Explorer;
+using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Service;
 using ScoutFs.Archiver.Sessions;
@@ -13,8 +15,8 @@ using ScoutFs.Hosting;
 
 namespace ScoutFs.Archiver.Hosting;
 
-/// <summary>The service parts of <c>run</c>, unused with --once: the startup wait, the name lock, metrics and the
-/// requests of users.</summary>
+/// <summary>The service parts of <c>run</c>, unused with --once: the startup wait, the name lock, metrics,
+/// alerts and the requests of users.</summary>
 /// <param name="config">The configuration file; null: the default one.</param>
 /// <param name="report">Metrics and log.</param>
 /// <param name="findMover">The mover; null until it exists.</param>
@@ -22,29 +24,49 @@ namespace ScoutFs.Archiver.Hosting;
 internal sealed class ArchiverService(string? config, MoverReport report, Func<Mover?> findMover, ArchiverHost host)
     : IAsyncDisposable
 {
+    private const string Starting = "Waiting to start. The log says for what.";
+
     private readonly ArchiverSettings _settings = host.ReadSettings(config);
     private readonly DateTimeOffset _started = host.Time.GetUtcNow();
     private MetricsListener? _metrics;
     private IDisposable? _nameLock;
     private CancellationTokenSource? _stop;
     private Task _explorer = Task.CompletedTask;
+    private CancellationTokenSource? _stopAlerts;
+    private Task _alerts = Task.CompletedTask;
+
+    // Why there is no mover yet.
+    private volatile Problem _waiting = new(HealthMonitor.Unchecked, Starting);
 
     /// <summary>Waits until the volume and the store are available and no other archiver holds the name.</summary>
     /// <returns>Null if the service is stopped meanwhile, which is no failure.</returns>
-    public Task<ArchiverSession?> OpenAsync(CancellationToken cancellationToken) => Attempt.OrDefaultAsync(
-        () => StartupWait.RetryAsync(() => TryOpenAsync(cancellationToken), report, host.Time, cancellationToken),
-        exception => exception is OperationCanceledException && cancellationToken.IsCancellationRequested);
+    public Task<ArchiverSession?> OpenAsync(CancellationToken cancellationToken)
+    {
+        if (_settings.Alerts.HasChannel)
+        {
+            _stopAlerts = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            _alerts = new AlertService(_settings, host.Process.Host, ListProblems, report, host.Time)
+                .RunAsync(AlertChannel.List(_settings.Alerts, host.Secrets), _stopAlerts.Token);
+        }
+
+        return Attempt.OrDefaultAsync(
+            () => StartupWait.RetryAsync(() => TryOpenAsync(cancellationToken), report, host.Time, cancellationToken),
+            exception => exception is OperationCanceledException && cancellationToken.IsCancellationRequested);
+    }
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
         if (_stop is not null)
             await _stop.CancelAsync();
+        if (_stopAlerts is not null)
+            await _stopAlerts.CancelAsync();
 
         // A request that is blocked in the store must not prevent the exit.
-        await _explorer.WaitAsync(TimeSpan.FromSeconds(1), host.Time).ConfigureAwait(
+        await Task.WhenAll(_explorer, _alerts).WaitAsync(TimeSpan.FromSeconds(1), host.Time).ConfigureAwait(
             ConfigureAwaitOptions.SuppressThrowing);
         _stop?.Dispose();
+        _stopAlerts?.Dispose();
         if (_metrics is not null)
             await _metrics.DisposeAsync();
         _nameLock?.Dispose();
@@ -68,13 +90,16 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
         }
         catch (StoreException exception) when (session is null)
         {
+            _waiting = StoreHealth.Unavailable(_settings.Store.Name, exception.Message);
+
             // This fails, and says so, if the volume is missing too.
             using var volume = await host.OpenVolumeAsync(_settings.Volume, "", cancellationToken);
             await volume.ExplainWaitingAsync(0, $"The store is unavailable: {exception.Message}", cancellationToken);
             throw;
         }
-        catch
+        catch (Exception exception)
         {
+            _waiting = new Problem(session is null ? "volume-unavailable" : "archiver-waiting", exception.Message);
             if (session is not null)
                 await session.DisposeAsync();
             throw;
@@ -84,7 +109,12 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
     private async Task ServeUsersAsync(string mountPoint, CancellationToken stop)
     {
         using var service = new VerbService(
-            async token => new SessionTarget(await ArchiverSession.OpenAsync(host, config, token, mountPoint)),
+            async token =>
+            {
+                var session = await ArchiverSession.OpenAsync(host, config, token, mountPoint);
+                session.Stores.Journal.Recalled = report.BytesRecalled;
+                return new SessionTarget(session);
+            },
             report.Warn,
             host.Time);
         if (OperatingSystem.IsWindows())
@@ -137,5 +167,7 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
     }
 
     private string? FindProblem() =>
-        findMover() is { } mover ? mover.Health.Problem : "Waiting to start. The log says for what.";
+        findMover() is null ? Starting : ListProblems() is [var first, ..] ? first.Message : null;
+
+    private IReadOnlyList<Problem> ListProblems() => findMover()?.Health.Problems ?? [_waiting];
 }

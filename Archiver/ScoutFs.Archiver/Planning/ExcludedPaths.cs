@@ -9,7 +9,7 @@ using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Planning;
 
-/// <summary>Matches files against the patterns of archive.exclude.</summary>
+/// <summary>Matches files against the patterns of archive.exclude, and the volume's rules.</summary>
 internal sealed class ExcludedPaths(IReadOnlyList<string> patterns)
 {
     private readonly IReadOnlyList<string> _ofNames = [.. patterns.Where(
@@ -36,14 +36,8 @@ internal sealed class ExcludedPaths(IReadOnlyList<string> patterns)
 
     /// <summary>Checks whether a file of a volume is excluded.</summary>
     public async Task<bool> CoversAsync(
-        IArchiveVolume volume, InodeDescription file, CancellationToken cancellationToken)
-    {
-        if (!file.Inode.IsFile || _ofNames.Count + _ofPaths.Count == 0 || file.NeedsNoCopy)
-            return file.NeedsNoCopy;
-        var paths = NeedsPaths ? await volume.ListPathsAsync(file.Inode.Ino, cancellationToken) : [];
-        var rules = (await volume.GetNamesAsync(cancellationToken)).Shared;
-        return Covers([.. file.Links.Select(link => RecordText.Decode(link.Name))], paths, rules);
-    }
+        IArchiveVolume volume, InodeDescription file, CancellationToken cancellationToken) =>
+        await FindPlanAsync(volume, file, cancellationToken) is not null;
 
     /// <summary>What archiving does with an inode under these patterns.</summary>
     public async Task<FilePlan> PlanAsync(
@@ -51,12 +45,8 @@ internal sealed class ExcludedPaths(IReadOnlyList<string> patterns)
     {
         if (file.IsDamaged)
             return FilePlan.ForMarked(file);
-        var plan = FilePlan.ForArchiving(file.Inode, InodeRecords.TagOf(file), isExcluded: false);
-        if (plan.Step == FileStep.Copy && file.NeedsNoCopy)
-            return new FilePlan(FileStep.Exclude, FilePlan.NoCopyReason);
-        return plan.Step == FileStep.Copy && await CoversAsync(volume, file, cancellationToken)
-            ? FilePlan.ForArchiving(file.Inode, InodeRecords.TagOf(file), isExcluded: true)
-            : plan;
+        var plan = FilePlan.ForArchiving(file.Inode, InodeRecords.TagOf(file));
+        return plan.Step == FileStep.Copy ? await FindPlanAsync(volume, file, cancellationToken) ?? plan : plan;
     }
 
     /// <summary>Determines what archiving would do with an inode.</summary>
@@ -69,5 +59,28 @@ internal sealed class ExcludedPaths(IReadOnlyList<string> patterns)
         var plan = await PlanAsync(volume, found, cancellationToken);
         bool isExcluded = await CoversAsync(volume, found, cancellationToken);
         return (found.Inode, InodeRecords.TagOf(found), plan, isExcluded);
+    }
+
+    // Null: the file is not excluded.
+    private async Task<FilePlan?> FindPlanAsync(
+        IArchiveVolume volume, InodeDescription file, CancellationToken cancellationToken)
+    {
+        if (file.NeedsNoCopy)
+            return new FilePlan(FileStep.Exclude, FilePlan.NoCopyReason);
+        if (!file.Inode.IsFile)
+            return null;
+
+        // An unknown rule may have precedence, and ask for a copy.
+        var policy = await volume.GetPolicyAsync(isFresh: false, cancellationToken);
+        bool hasRules = policy.Fault is null && policy.Rules.Any(rule => rule.IsCopied == false);
+        if (!hasRules && _ofNames.Count + _ofPaths.Count == 0)
+            return null;
+        var paths = NeedsPaths || hasRules ? await volume.ListPathsAsync(file.Inode.Ino, cancellationToken) : [];
+        var names = (await volume.GetNamesAsync(cancellationToken)).Shared;
+        if (Covers([.. file.Links.Select(link => RecordText.Decode(link.Name))], paths, names))
+            return new FilePlan(FileStep.Exclude, "The configuration excludes its data (archive.exclude).");
+        return hasRules && policy.Rules.FindExclusion(paths, file.Inode, names) is { } excluding
+            ? new FilePlan(FileStep.Exclude, $"The rule {excluding.Name} excludes its data.")
+            : null;
     }
 }

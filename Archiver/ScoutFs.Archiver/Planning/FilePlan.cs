@@ -19,7 +19,7 @@ internal sealed record FilePlan(FileStep Step, string Reason)
     public const string KeptFirstReason = "It has no more data than release.keepFirst keeps online.";
 
     /// <summary>Why an excluded file is not released.</summary>
-    public const string ExcludedReason = "The configuration excludes it (archive.exclude).";
+    public const string ExcludedReason = "The configuration excludes it (archive.exclude), or a rule does.";
 
     /// <summary>Why a part of a multipart upload is neither copied nor released.</summary>
     public const string NoCopyReason = $"versitygw has marked it as needing no copy (flag 4 in {GatewayXattr.Name}).";
@@ -39,11 +39,10 @@ internal sealed record FilePlan(FileStep Step, string Reason)
     public static FilePlan ForMarked(InodeDescription file) =>
         file.IsCorrupt ? ForDamaged with { Reason = DataComparer.CorruptReason } : ForDamaged;
 
-    /// <summary>Decides what archiving does with an inode.</summary>
+    /// <summary>Decides what archiving does with an inode that is not excluded.</summary>
     /// <param name="inode">Its state.</param>
     /// <param name="tag">Its tag, or null.</param>
-    /// <param name="isExcluded">Whether the configuration excludes its data.</param>
-    public static FilePlan ForArchiving(InodeState inode, FileTag? tag, bool isExcluded)
+    public static FilePlan ForArchiving(InodeState inode, FileTag? tag)
     {
         if (!inode.IsFile)
             return new FilePlan(FileStep.Record, "It is not a regular file, so only its metadata is archived.");
@@ -69,11 +68,8 @@ internal sealed record FilePlan(FileStep Step, string Reason)
                     "It was changed while some of its data was offline. That data is recalled first.");
         }
 
-        return isExcluded
-            ? new FilePlan(FileStep.Exclude, "The configuration excludes its data (archive.exclude).")
-            : new FilePlan(
-                FileStep.Copy,
-                tag?.Copy is null ? "It has never been copied." : "Its data is newer than the copy.");
+        return new FilePlan(
+            FileStep.Copy, tag?.Copy is null ? "It has never been copied." : "Its data is newer than the copy.");
     }
 
     /// <summary>Says why one of its own xattrs forbids the release of a file; null if none does.</summary>
@@ -112,10 +108,14 @@ internal sealed record FilePlan(FileStep Step, string Reason)
             return "Its copy is not in the catalogue yet.";
         if (settings is null)
             return null;
-        if (settings.KeptBy is { } directory)
-            return $"The policy of {directory} keeps it online.";
+        if (settings.WhyKept is not null)
+            return settings.WhyKept;
         if (inode.OnlineBlocks <= settings.KeptBlocks)
             return inode.OfflineBlocks == 0 ? KeptFirstReason : "It is released already, apart from release.keepFirst.";
+        if (LastUse(inode, tag.Used, now) <= (now - settings.ReleaseAfter)?.ToUnixTimeSeconds())
+            return null;
+        if (settings.IsOnlyDue)
+            return "No rule releases it yet.";
         if (inode.Size < settings.MinSize)
             return $"It is smaller than release.minSize, {settings.MinSize} bytes.";
 

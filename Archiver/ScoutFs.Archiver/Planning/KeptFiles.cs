@@ -15,39 +15,22 @@ internal static class KeptFiles
     public static async Task<IReadOnlyDictionary<ulong, Reason>> FindAsync(
         IArchiveVolume volume, IReadOnlyCollection<InodeDescription> files, CancellationToken cancellationToken)
     {
-        var parents = new Dictionary<ulong, ulong>();
-        var keeping = new Dictionary<ulong, Reason>();
-        var seen = new HashSet<ulong>();
-
-        // One call for each level, however many files there are.
-        for (var level = ListUnseen(files); level.Count > 0;)
+        var ancestors = await Ancestors.FindAsync(volume, files, cancellationToken);
+        var keeping = ancestors.Refused.ToDictionary(
+            one => one.Key,
+            one => new Reason($"The pin of the directory with inode {one.Key} cannot be read: {one.Value.Message}"));
+        foreach (var (ino, _) in ancestors.Found.Where(directory => directory.Value.IsPinned))
         {
-            var directories = await volume.PeekEachAsync(
-                level,
-                VolumeQueries.Noting((ino, exception) => keeping[ino] =
-                    new($"The pin of the directory with inode {ino} cannot be read: {exception.Message}")),
-                cancellationToken);
-            foreach (var directory in directories)
-            {
-                ulong ino = directory.Inode.Ino;
-                if (directory.Links is [var link, ..])
-                    parents[ino] = link.Directory;
-                if (directory.IsPinned)
-                {
-                    // It may be the directory of a hard link which a user cannot see.
-                    keeping[ino] = new(
-                        $"The directory /{await volume.TryFindPathAsync(ino, cancellationToken)} is pinned. {Unpin}",
-                        $"A directory above it is pinned. {Unpin}");
-                }
-            }
-
-            level = ListUnseen(directories);
+            // It may be the directory of a hard link which a user cannot see.
+            keeping[ino] = new(
+                $"The directory /{await volume.TryFindPathAsync(ino, cancellationToken)} is pinned. {Unpin}",
+                $"A directory above it is pinned. {Unpin}");
         }
 
         var kept = new Dictionary<ulong, Reason>();
         foreach (var file in files)
         {
-            var above = file.Links.SelectMany(link => ListUpward(link.Directory)).Where(keeping.ContainsKey);
+            var above = file.Links.SelectMany(link => ancestors.ListUpward(link.Directory)).Where(keeping.ContainsKey);
             if (FilePlan.WhyKept(file) is { } own)
                 kept[file.Inode.Ino] = new(own);
             else if (above.Select(ino => keeping[ino]).FirstOrDefault() is { } inherited)
@@ -55,19 +38,6 @@ internal static class KeptFiles
         }
 
         return kept;
-
-        List<ulong> ListUnseen(IEnumerable<InodeDescription> inodes) =>
-            [.. inodes.SelectMany(inode => inode.Links).Select(link => link.Directory).Where(seen.Add)];
-
-        // Renames between the calls can make a cycle.
-        IEnumerable<ulong> ListUpward(ulong directory)
-        {
-            for (int left = parents.Count; left >= 0 && directory != 0; left--)
-            {
-                yield return directory;
-                directory = parents.GetValueOrDefault(directory);
-            }
-        }
     }
 
     /// <summary>Why a file stays online.</summary>

@@ -1,3 +1,6 @@
+using ScoutFs.Archiver;
+using ScoutFs.Archiver.Primitives;
+
 namespace ScoutFs.Archiver.Planning;
 
 /// <summary>A request to recall the piece of a file that a process waits for.</summary>
@@ -9,4 +12,10 @@ internal sealed record RecallRequest(ulong Ino, ulong Piece, string Program, lon
 {
     /// <summary>In place of a piece: all data that a write or a size change needs.</summary>
     public const ulong ForChange = ulong.MaxValue;
+
+    /// <summary>The process's UID or SID; empty when it is not known.</summary>
+    public string User { get; init; } = "";
+
+    /// <summary>On whose behalf it is made.</summary>
+    public Actor Actor => new(User, Program);
 }

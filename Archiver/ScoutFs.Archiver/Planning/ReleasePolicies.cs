@@ -10,13 +10,14 @@ using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Planning;
 
-/// <summary>Applies the policies of directories to the release settings.</summary>
-/// <remarks>They are looked up by a file's current paths each time, so nothing stored depends on them.</remarks>
+/// <summary>Applies the policies of directories and the volume's rules to a file.</summary>
+/// <remarks>They are looked up by a file's current paths each time, so no decision depends on stored results.</remarks>
 internal static class ReleasePolicies
 {
     /// <summary>The message for archivers that differ in their <see cref="ToDigest"/>.</summary>
     public const string Disagreement = "The archivers differ in \"release\", \"copies\" or \"stores\" of their "
-        + "policies, so they release no files. Give all nodes the same policies, and restart their archivers.";
+        + "policies, or one is too old for the volume's rules, so they release no files. Give all nodes the same "
+        + "policies and version, and restart their archivers.";
 
     /// <summary>A digest of the policies that forbid releases or require copies.</summary>
     public static string ToDigest(this ReleaseSettings settings)
@@ -31,21 +32,65 @@ internal static class ReleasePolicies
 
     /// <summary>The settings for a file of a volume.</summary>
     public static async Task<ReleaseSettings> ForFileAsync(
-        this ReleaseSettings settings, IArchiveVolume volume, ulong ino, CancellationToken cancellationToken) =>
-        settings.Policies.Count == 0
-            ? settings
+        this ReleaseSettings settings, IArchiveVolume volume, InodeState file, CancellationToken cancellationToken)
+    {
+        var policy = await volume.GetPolicyAsync(isFresh: false, cancellationToken);
+        settings = settings.With(policy);
+        return policy.Fault is not null ? settings with { WhyKept = policy.Fault }
+            : settings.Policies.Count == 0 ? settings
             : settings.ForPaths(
-                await volume.ListPathsAsync(ino, cancellationToken),
+                await volume.ListPathsAsync(file.Ino, cancellationToken),
+                file,
                 (await volume.GetNamesAsync(cancellationToken)).Shared);
+    }
+
+    /// <summary>Adds the rules of a volume.</summary>
+    public static ReleaseSettings With(this ReleaseSettings settings, VolumePolicy policy) =>
+        policy.Rules.Count == 0 ? settings : settings with { Policies = [.. settings.Policies, .. policy.Rules] };
+
+    /// <summary>The policies and rules that apply to a file under one of its paths. The last has precedence.</summary>
+    /// <remarks>A deeper directory decides, then its exact spelling, then more conditions, and then the rule that
+    /// keeps more.</remarks>
+    public static IEnumerable<DirectoryPolicy> Matching(
+        this IEnumerable<DirectoryPolicy> policies, string path, InodeState file, NameRules rules)
+    {
+        path = "/" + path.TrimStart('/');
+        string name = path[(path.LastIndexOf('/') + 1)..];
+        return from policy in policies
+               where rules.StartsWith(path, policy.Path)
+                   && policy.Patterns?.Any(pattern => rules.Matches(name, pattern)) != false
+                   && !(file.Size <= policy.LargerThan || file.Size >= policy.SmallerThan)
+                   && (policy.Owner ?? file.Uid) == file.Uid
+               orderby policy.Path.AsSpan().Count('/'),
+                   NameRules.Exact.StartsWith(path, policy.Path),
+                   new object?[] { policy.Patterns, policy.LargerThan, policy.SmallerThan, policy.Owner }
+                       .Count(condition => condition is not null),
+                   policy.IsCopied != false,
+                   policy.IsReleased == false,
+                   policy.ReleaseAfter ?? TimeSpan.MaxValue
+               select policy;
+    }
+
+    /// <summary>The rule that excludes a file, which requires one for each hard link; null: there is none.</summary>
+    public static DirectoryPolicy? FindExclusion(
+        this IEnumerable<DirectoryPolicy> policies, IEnumerable<string> paths, InodeState file, NameRules rules)
+    {
+        var deciding = policies.Where(policy => policy.IsCopied is not null);
+        var found = paths.Select(path => deciding.Matching(path, file, rules).LastOrDefault()).ToList();
+        return found.TrueForAll(policy => policy?.IsCopied == false) ? found.FirstOrDefault() : null;
+    }
 
     /// <summary>The settings for a file with some hard links: the strictest of each setting.</summary>
     public static ReleaseSettings ForPaths(
-        this ReleaseSettings settings, IEnumerable<string> paths, NameRules rules) => paths
-        .Select(path => ForPath(settings, "/" + path.TrimStart('/'), rules))
+        this ReleaseSettings settings, IEnumerable<string> paths, InodeState file, NameRules rules) => paths
+        .Select(path => settings.Policies.Matching(path, file, rules).Aggregate(settings, Apply))
         .DefaultIfEmpty(settings)
         .Aggregate((one, other) => one with
         {
-            KeptBy = one.KeptBy ?? other.KeptBy,
+            WhyKept = one.WhyKept ?? other.WhyKept,
+            ReleaseAfter = one.ReleaseAfter is null || one.ReleaseAfter >= other.ReleaseAfter
+                ? one.ReleaseAfter
+                : other.ReleaseAfter,
             Copies = Math.Max(one.Copies, other.Copies),
             Stores = [.. one.Stores.Union(other.Stores)],
             MinAge = one.MinAge > other.MinAge ? one.MinAge : other.MinAge,
@@ -67,18 +112,20 @@ internal static class ReleasePolicies
         Policies = [.. settings.Policies.Select(policy => policy with { MinAge = null })],
     };
 
-    // Of several spellings of one directory, the exact one decides, and otherwise one that keeps files online.
-    private static ReleaseSettings ForPath(ReleaseSettings settings, string path, NameRules rules) => settings.Policies
-        .Where(policy => rules.StartsWith(path, policy.Path))
-        .OrderBy(policy => (
-            policy.Path.AsSpan().Count('/'), NameRules.Exact.StartsWith(path, policy.Path), policy.IsReleased == false))
-        .Aggregate(settings, (above, policy) => above with
+    private static ReleaseSettings Apply(ReleaseSettings above, DirectoryPolicy policy) => above with
+    {
+        WhyKept = policy.IsReleased switch
         {
-            KeptBy = policy.IsReleased switch { null => above.KeptBy, true => null, false => policy.Path },
-            Copies = policy.Copies ?? above.Copies,
-            Stores = policy.Stores ?? above.Stores,
-            MinAge = policy.MinAge ?? above.MinAge,
-            MinSize = policy.MinSize ?? above.MinSize,
-            KeepFirst = policy.KeepFirst ?? above.KeepFirst,
-        });
+            null => above.WhyKept,
+            true => null,
+            false when policy.Name is null => $"The policy of {policy.Path} keeps it online.",
+            false => $"The rule {policy.Name} keeps it online.",
+        },
+        ReleaseAfter = policy.IsReleased is null ? above.ReleaseAfter : policy.ReleaseAfter,
+        Copies = policy.Copies ?? above.Copies,
+        Stores = policy.Stores ?? above.Stores,
+        MinAge = policy.MinAge ?? above.MinAge,
+        MinSize = policy.MinSize ?? above.MinSize,
+        KeepFirst = policy.KeepFirst ?? above.KeepFirst,
+    };
 }

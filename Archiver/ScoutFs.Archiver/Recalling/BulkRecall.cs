@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 
@@ -117,7 +118,11 @@ internal sealed class BulkRecall(ContentsRecall recall)
             var failures = await recall.Volume.StageFilesAsync(stages, cancellation);
             left.AddRange(failures.Keys);
             foreach (var (inode, _) in stages.Where(file => !failures.ContainsKey(file.Inode.Ino)))
+            {
+                recall.OnStaged(inode.Ino, inode.Size);
                 done(new RecallOutcome(inode.Ino, inode.Size, null));
+            }
+
             (stages, bytes) = ([], 0);
         }
     }

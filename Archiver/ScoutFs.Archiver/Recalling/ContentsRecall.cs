@@ -28,8 +28,11 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
     // Interlocked: the calls of RecallAsync in progress.
     private int _recallCount;
 
-    /// <summary>Receives the bytes of each step of a file that is recalled by itself, for a progress line.</summary>
+    /// <summary>Receives the bytes of each step, for a progress line.</summary>
     public Action<ulong>? Staged { get; init; }
+
+    /// <summary>Returns on whose behalf a file is recalled; null: on that of the process.</summary>
+    public Func<ulong, Actor?>? ActorOf { get; init; }
 
     /// <summary>Where the caller notes a file that cannot be recalled.</summary>
     public DamageLedger Damage => stores.Store.Set.Damage;
@@ -54,7 +57,7 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
 
     /// <summary>An instance that shares each download with this one, and requests no restore that has a fee.</summary>
     public ContentsRecall ForReadahead() =>
-        new(volume, stores) { Windows = Windows, Sources = new(stores) { AvoidsFees = true } };
+        new(volume, stores) { Windows = Windows, ActorOf = ActorOf, Sources = new(stores) { AvoidsFees = true } };
 
     /// <summary>Recalls the offline blocks in a range of a file.</summary>
     /// <param name="ino">The file.</param>
@@ -122,6 +125,13 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
         var windows = pieces.Select(piece => piece * ContentsPiece.MaxBytes).TakeWhile(offset => offset < inode.Size)
             .Select(offset => new List<FileExtent> { new(offset, ContentsPiece.MaxBytes, true) });
         await MoveAsync(inode, copy, windows, isOptional: true, staged, cancellationToken);
+    }
+
+    /// <summary>Accounts for data that was staged.</summary>
+    public void OnStaged(ulong ino, ulong bytes)
+    {
+        Stores.Journal.Note(JournalEvent.Recall, ino, bytes, ActorOf?.Invoke(ino));
+        Staged?.Invoke(bytes);
     }
 
     /// <summary>Whether a file has neither online blocks nor holes.</summary>
@@ -239,7 +249,7 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
                     await volume.StageAsync(inode.Ino, inode.DataVersion, part.Offset, data, cancellationToken);
                     RetryBudget.Current?.Refill();
                     staged(part.Length);
-                    Staged?.Invoke(part.Length);
+                    OnStaged(inode.Ino, part.Length);
                 }
             }
         }

@@ -6,6 +6,7 @@ using System.Threading.Channels;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
@@ -42,6 +43,9 @@ internal sealed class FolderReadahead(
 
     // The most recent one is first. Replaced as a whole.
     private volatile FolderReader[] _readers = [];
+
+    /// <summary>Receives each file that is read ahead, and for whom.</summary>
+    public Action<ulong, Actor>? Planned { get; init; }
 
     /// <summary>Notes that a program waits to read a file.</summary>
     public void OnWait(RecallRequest request) => _ = _waits.Writer.TryWrite(request);
@@ -87,7 +91,7 @@ internal sealed class FolderReadahead(
 
         _readers = [reader, .. _readers.Where(one => one != reader && one != outdated).Take(MaxReaders - 1)];
         if (reader is { Frontier: { } frontier, IsBilled: false })
-            await PlanAsync(reader, frontier, cancellationToken);
+            await PlanAsync(reader, frontier, wait.Actor, cancellationToken);
     }
 
     private static int StepsOf(Place place) => place.IsFolder ? FolderSteps : 1;
@@ -143,7 +147,7 @@ internal sealed class FolderReadahead(
     private ulong LimitOf(FolderReader reader) =>
         reader.ReadsWholeFiles || queue.IsSequential ? ulong.MaxValue : ContentsPiece.MaxBytes;
 
-    private async Task PlanAsync(FolderReader reader, Place frontier, CancellationToken cancellationToken)
+    private async Task PlanAsync(FolderReader reader, Place frontier, Actor actor, CancellationToken cancellationToken)
     {
         // Each further batch from tape may cost a mount of every cartridge.
         int growth = queue.IsSequential ? 64 : 2;
@@ -184,6 +188,7 @@ internal sealed class FolderReadahead(
                     return false;
                 files.Add((file, reader.ReadsWholeFiles ? length : Math.Min(length, ContentsPiece.MaxBytes)));
                 reader.Add(place.Ino, size);
+                Planned?.Invoke(place.Ino, actor);
                 (bytes, steps) = (bytes - size, 0);
             }
 

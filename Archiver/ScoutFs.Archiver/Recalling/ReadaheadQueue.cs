@@ -16,10 +16,10 @@ namespace ScoutFs.Archiver.Recalling;
 /// of its own.</remarks>
 /// <param name="recall">From <see cref="ContentsRecall.ForReadahead"/>.</param>
 /// <param name="settings">Its concurrency.</param>
-/// <param name="staged">Receives the inode number and the bytes of each file.</param>
+/// <param name="staged">Receives the inode number of each file.</param>
 /// <param name="time">The clock.</param>
 internal sealed class ReadaheadQueue(
-    ContentsRecall recall, RecallSettings settings, Action<ulong, ulong> staged, TimeProvider time)
+    ContentsRecall recall, RecallSettings settings, Action<ulong> staged, TimeProvider time)
 {
     // One object in so many is checked for a retrieval fee.
     private const int SampleInterval = 16;
@@ -184,7 +184,7 @@ internal sealed class ReadaheadQueue(
         void OnDone(RecallOutcome outcome)
         {
             if (outcome.Bytes > 0)
-                staged(outcome.Ino, outcome.Bytes.Value);
+                staged(outcome.Ino);
             if (outcome.Failure is StoreException { RetryAfter: not null, NeedsOperator: false } cold)
                 restore = cold;
             job.Reader.IsBilled |= outcome.Failure is StoreException { IsCold: true, RetryAfter: null };

@@ -14,8 +14,8 @@ namespace ScoutFs.Archiver.Recalling;
 /// of its own. A reader's position is known only when it waits.</remarks>
 /// <param name="recall">Shared with the recalls of readers, so that no piece is fetched twice.</param>
 /// <param name="maxRunning">For how many readers it works concurrently.</param>
-/// <param name="staged">Receives the inode number and the bytes of each step.</param>
-internal sealed class RecallReadahead(ContentsRecall recall, int maxRunning, Action<ulong, ulong> staged)
+/// <param name="staged">Receives the inode number after each step.</param>
+internal sealed class RecallReadahead(ContentsRecall recall, int maxRunning, Action<ulong> staged)
 {
     private const ulong MinPieces = 3;
     private const ulong MaxPieces = 32;
@@ -69,7 +69,7 @@ internal sealed class RecallReadahead(ContentsRecall recall, int maxRunning, Act
             try
             {
                 await recall.PrefetchAsync(
-                    reader.Ino, ListPieces(reader), bytes => staged(reader.Ino, bytes), cancellationToken);
+                    reader.Ino, ListPieces(reader), _ => staged(reader.Ino), cancellationToken);
             }
             catch (Exception exception) when (exception is StoreException or DamagedCopyException
                 or VolumeCallException or OperationCanceledException)

@@ -55,6 +55,7 @@ internal sealed class RecallServer : IDisposable
     private readonly TimeProvider _time;
     private readonly Lock _mutex = new();
     private readonly SemaphoreSlim _changed = new(0);
+    private readonly RecallActors _actors = new();
     private readonly RecallReadahead _readahead;
     private readonly ReadaheadQueue _ahead;
     private readonly FolderReadahead? _folders;
@@ -86,7 +87,8 @@ internal sealed class RecallServer : IDisposable
         ReleaseSettings? release = null)
     {
         (_volume, _settings) = (volume, settings);
-        _recall = new ContentsRecall(volume, contents);
+        _recall = new ContentsRecall(volume, contents) { ActorOf = _actors.Find };
+        contents.Store.Set.Journal.Recalled = report.BytesRecalled;
         _hasSequential = contents.Store.Set.HasSequential;
         _hasColdCopies = contents.Store.Set.All.Any(store => store is { IsCold: true, Traits.IsSequential: false });
         _queue = new RecallQueue(settings);
@@ -98,13 +100,11 @@ internal sealed class RecallServer : IDisposable
         _readahead = new RecallReadahead(_recall, half, OnReadAhead);
         _ahead =
             new ReadaheadQueue(_recall.ForReadahead(), settings, OnReadAhead, time) { MustYield = HasOtherReaders };
-        _folders = release is null ? null : new FolderReadahead(volume, _ahead, release, time);
+        _folders = release is null
+            ? null
+            : new FolderReadahead(volume, _ahead, release, time) { Planned = _actors.Note };
 
-        void OnReadAhead(ulong ino, ulong bytes)
-        {
-            report.BytesRecalled.Add((long)bytes);
-            Space.AddRecalled(ino);
-        }
+        void OnReadAhead(ulong ino) => Space.AddRecalled(ino);
     }
 
     /// <summary>Requests for free space, which the releaser serves.</summary>
@@ -164,7 +164,11 @@ internal sealed class RecallServer : IDisposable
             await foreach (var program in _volume.WatchWaitingAsync(end.Token))
             {
                 ulong piece = program.IsChange ? RecallRequest.ForChange : program.Offset / ContentsPiece.MaxBytes;
-                var request = new RecallRequest(program.Ino, piece, program.Program, program.SinceMs);
+                var request = new RecallRequest(program.Ino, piece, program.Program, program.SinceMs)
+                {
+                    User = program.User ?? "",
+                };
+                _actors.Note(request.Ino, request.Actor);
                 lock (_mutex)
                 {
                     _queue.Add(request);
@@ -474,7 +478,7 @@ internal sealed class RecallServer : IDisposable
             // The file returns to the release index later, in a batch from the change feed.
             if (recalled > 0)
             {
-                _report.Recall(recalled);
+                _report.Recalled.Add(1);
                 Space.AddRecalled(ino);
             }
 

@@ -49,6 +49,7 @@ internal sealed class SpaceReleaser(
     private readonly SkippedFiles _kept = new(time);
     private readonly SkippedFiles _recent = new(time);
     private readonly SkippedFiles _lackingCopies = new(time);
+    private readonly SkippedFiles _overdue = new(time);
 
     // Interlocked: flags of ReleaseObstacles.
     private int _obstacles;
@@ -108,20 +109,28 @@ internal sealed class SpaceReleaser(
     }
 
     /// <summary>Releases files that have a copy, whatever their age and size and however full the volume is.</summary>
-    public async Task ReleaseNowAsync(IEnumerable<InodeDescription> files, CancellationToken cancellationToken)
+    public Task ReleaseNowAsync(IEnumerable<InodeDescription> files, CancellationToken cancellationToken) =>
+        ReleaseAllAsync([.. IndexEntriesOf(files)], null, cancellationToken);
+
+    /// <summary>Releases the files of some shards whose rule says so by now. It yields to calls that need space.
+    /// </summary>
+    /// <returns>Files that were released.</returns>
+    public async Task<int> ReleaseDueAsync(IReadOnlySet<int> shards, CancellationToken cancellationToken)
     {
-        if (await IsRefusedAsync(cancellationToken))
-            return;
-        var indexed = files.Where(file => file.Tag?.Copy is not null)
-            .OrderBy(file => file.Tag!.Copy!.Key, StringComparer.Ordinal).ThenBy(file => file.Tag!.Copy!.Offset)
-            .Select(file => new IndexedFile(
-                ReleaseIndex.ClassOf(file.Tag!.Copy!.Size), (ulong)Math.Max(file.Tag.Used, 0), file.Inode.Ino));
-        var check = await CopyCheck.BeginAsync(contents, null, cancellationToken);
-        await Parallel.ForEachAsync(
-            indexed.Chunk(FilesOfCall),
-            Concurrency.Of(ParallelCount, cancellationToken),
-            async (some, cancellation) => _ = await ReleaseAsync(some, null, ulong.MaxValue, check, cancellation));
+        _ = _overdue.BeginPass(isUrgent: false);
+        var due = ListDueAsync(
+            ino => shards.Contains(ShardAssignment.ShardOf(ino)) && !_overdue.Contains(ino),
+            isDry: false,
+            cancellationToken);
+        int count = 0;
+        await foreach (var files in due.TakeWhile(_ => WantedBlocks() == 0))
+            count += await ReleaseAllAsync(files, _settings with { IsOnlyDue = true }, cancellationToken);
+        return count;
     }
+
+    /// <summary>The candidates of that. Nothing is changed.</summary>
+    public IAsyncEnumerable<IndexedFile> ListDueAsync(CancellationToken cancellationToken) =>
+        ListDueAsync(_ => true, isDry: true, cancellationToken).SelectMany(files => files);
 
     /// <summary>Returns recalled files to the release index before the change feed lists them.</summary>
     public async Task IndexAsync(IEnumerable<ulong> recalled, CancellationToken cancellationToken)
@@ -170,6 +179,46 @@ internal sealed class SpaceReleaser(
     /// <summary>Files that would be released first, in their order. Nothing is changed.</summary>
     public IAsyncEnumerable<IndexedFile> ListCandidatesAsync(CancellationToken cancellationToken) =>
         ReorderAsync(ListIndexedAsync(_settings, cancellationToken), isDry: true, cancellationToken);
+
+    // In the order of their copies.
+    private static IEnumerable<IndexedFile> IndexEntriesOf(IEnumerable<InodeDescription> files) => files
+        .Where(file => file.Tag?.Copy is not null)
+        .OrderBy(file => file.Tag!.Copy!.Key, StringComparer.Ordinal).ThenBy(file => file.Tag!.Copy!.Offset)
+        .Select(file => new IndexedFile(
+            ReleaseIndex.ClassOf(file.Tag!.Copy!.Size), (ulong)Math.Max(file.Tag.Used, 0), file.Inode.Ino));
+
+    private async IAsyncEnumerable<List<IndexedFile>> ListDueAsync(
+        Func<ulong, bool> isWanted, bool isDry, [EnumeratorCancellation] CancellationToken end)
+    {
+        if (!(await volume.GetPolicyAsync(isFresh: false, end)).HasTimedRules)
+            yield break;
+        var due = volume.ListIndexAsync(DerivedNames.DueClass, (ulong)time.GetUtcNow().ToUnixTimeSeconds(), end);
+        await foreach (ulong[] inos in due.Select(file => file.Ino).Where(isWanted).Chunk(FilesOfCall * ParallelCount))
+        {
+            var files = await volume.PeekEachAsync([.. inos.Distinct()], null, end);
+            var indexed = IndexEntriesOf(files.Where(file => file.HasReleasableData)).ToAsyncEnumerable();
+            yield return await ReorderAsync(indexed, isDry, end).ToListAsync(end);
+
+            // Released files leave this index only when the change feed lists them.
+            Array.ForEach(inos, _overdue.Add);
+        }
+    }
+
+    private async Task<int> ReleaseAllAsync(
+        List<IndexedFile> files, ReleaseSettings? settings, CancellationToken cancellationToken)
+    {
+        if (files.Count == 0 || await IsRefusedAsync(cancellationToken))
+            return 0;
+        var check = await CopyCheck.BeginAsync(contents, null, cancellationToken);
+        int count = 0;
+        await Parallel.ForEachAsync(
+            files.Chunk(FilesOfCall), Concurrency.Of(ParallelCount, cancellationToken), async (some, end) =>
+        {
+            var (_, released, _) = await ReleaseAsync(some, settings, ulong.MaxValue, check, end);
+            _ = Interlocked.Add(ref count, released);
+        });
+        return count;
+    }
 
     private async Task<bool> IsRefusedAsync(CancellationToken cancellationToken)
     {
@@ -400,13 +449,15 @@ internal sealed class SpaceReleaser(
         var releases = await VerifyAsync(plans, gate, cancellationToken);
         await NoteDataSeqsAsync([.. releases.Keys.Select(ino => found[ino])], cancellationToken);
 
-        // Checked last: a file may have been pinned or moved while its copies were being verified.
+        // Checked last: a file may have been pinned, moved or given a rule while its copies were being verified.
+        _ = await volume.GetPolicyAsync(isFresh: true, cancellationToken);
         var latest = await volume.DescribeAsync(releases.Keys, cancellationToken);
         var kept = await KeptFiles.FindAsync(volume, latest, cancellationToken);
         foreach (var file in latest)
         {
             if (kept.ContainsKey(file.Inode.Ino) || IsHeld(file.Inode.Ino)
-                || await FindPolicyAsync(file.Inode.Ino, cancellationToken) is not { KeptBy: null })
+                || await FindPolicyAsync(file.Inode, cancellationToken) is not { WhyKept: null } policy
+                || (settings is { IsOnlyDue: true } && policy.ReleaseAfter is null))
                 _ = releases.Remove(file.Inode.Ino);
         }
 
@@ -428,6 +479,7 @@ internal sealed class SpaceReleaser(
         {
             blocks += release.FreedBlocks;
             report.Release(release.FreedBlocks * BlockBytes);
+            contents.Store.Set.Journal.Note(JournalEvent.Release, release.Inode.Ino, release.FreedBlocks * BlockBytes);
         }
 
         return (examined, releases.Count, blocks);
@@ -471,9 +523,9 @@ internal sealed class SpaceReleaser(
     }
 
     /// <summary>The settings for a file; null if its paths are unknown, and so it must stay online.</summary>
-    public Task<ReleaseSettings?> FindPolicyAsync(ulong ino, CancellationToken cancellationToken) =>
+    public Task<ReleaseSettings?> FindPolicyAsync(InodeState file, CancellationToken cancellationToken) =>
         Attempt.OrDefaultAsync(
-            () => _settings.ForFileAsync(volume, ino, cancellationToken), VolumeCallException.IsOfInode);
+            () => _settings.ForFileAsync(volume, file, cancellationToken), VolumeCallException.IsOfInode);
 
     private async Task<(FileRelease Release, ReleaseSettings Policy)?> PlanAsync(
         IndexedFile file, InodeDescription found, ReleaseSettings? settings, CancellationToken cancellationToken)
@@ -488,15 +540,15 @@ internal sealed class SpaceReleaser(
         }
 
         bool isExcluded = await _excluded.CoversAsync(volume, found, cancellationToken);
-        var policy = await (settings ?? _settings).ForFileAsync(volume, file.Ino, cancellationToken);
+        var policy = await (settings ?? _settings).ForFileAsync(volume, inode, cancellationToken);
         if (FilePlan.WhyNotRelease(inode, tag, isExcluded, settings is null ? null : policy, time.GetUtcNow())
             is not null || inode.OnlineBlocks <= policy.KeptBlocks)
         {
             // A file whose data has changed returns with its new copy, and must not be left out then.
-            if (isExcluded || policy.KeptBy is not null || inode.Size < policy.MinSize
+            if (isExcluded || policy.WhyKept is not null || inode.Size < policy.MinSize
                 || inode.OnlineBlocks <= policy.KeptBlocks)
                 _kept.Add(file.Ino);
-            else if (!found.HasNewVersion && tag?.Record is not "")
+            else if (!found.HasNewVersion && tag?.Record is not "" && !policy.IsOnlyDue)
                 _recent.Add(file.Ino);
             return null;
         }

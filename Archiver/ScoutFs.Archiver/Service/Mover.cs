@@ -5,6 +5,7 @@ using System.Linq;
 using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Accounting;
 using ScoutFs.Archiver.Archiving;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
@@ -63,6 +64,7 @@ internal sealed class Mover : IDisposable
     private LargeFileQueue? _large;
     private SharedCopies? _shared;
     private CatalogueUpkeep? _catalogue;
+    private UsageUpkeep? _usage;
 
     // Replaced as a whole.
     private volatile IReadOnlySet<int> _shares = new HashSet<int>();
@@ -86,7 +88,7 @@ internal sealed class Mover : IDisposable
     /// <summary>Replication, scrub and the health of the stores.</summary>
     public StoreMaintenance Copies { get; }
 
-    /// <summary>The verdict of <c>status</c>. It is kept current only if there is a metrics address.</summary>
+    /// <summary>The verdict of <c>status</c>. It is kept current only for metrics or alerts.</summary>
     public HealthMonitor Health { get; }
 
     /// <summary>The numbers of queued and running recalls.</summary>
@@ -124,7 +126,8 @@ internal sealed class Mover : IDisposable
                 _settings.ServesGateway ? KeepAsync(ServeGatewayAsync, mount, endsWhenDone: true) : Task.CompletedTask,
                 KeepAsync(For("repair", Copies.RepairAsync), mount),
                 KeepAsync(Copies.WatchAsync, mount, endsWhenDone: true),
-                _settings.MetricsAddress is null ? Task.CompletedTask : KeepAsync(Health.RunAsync, mount),
+                KeepAsync(token => _store.Set.Journal.RunAsync(_volume, _report.Warn, token), mount),
+                _settings.IsMonitored ? KeepAsync(Health.RunAsync, mount) : Task.CompletedTask,
                 ShareWorkAsync(mount));
         }
 
@@ -143,6 +146,12 @@ internal sealed class Mover : IDisposable
         _ = await BeginReviewAsync(cancellationToken);
         var archiver = MakeArchiver(_large);
         ulong reached = await SettleAsync(archiver, cancellationToken);
+        for (int passes = 0; passes < MaxPassesOnce && await _usage!.RecountAsync(cancellationToken); passes++)
+        {
+            await _volume.SyncAsync(cancellationToken);
+            reached = await SettleAsync(archiver, cancellationToken);
+        }
+
         var pending = await ListPendingAsync(reached, cancellationToken);
         _ = await archiver.ArchiveBusyAsync(_life!.Number, _positions, pending, MarkAsync, cancellationToken);
         await DrainLargeAsync(cancellationToken);
@@ -190,8 +199,7 @@ internal sealed class Mover : IDisposable
         Copies.Dispose();
     }
 
-    // Volume-wide work is done by the running mover whose name sorts first.
-    private bool IsLeader() => _group!.Alive is [var first, ..] && first == _settings.Name;
+    private bool IsLeader() => _group!.IsLeader;
 
     // Recalls do not wait for the join, which needs a store that takes writes.
     private bool LeadsRecalls() => _group is not { Alive.Count: > 0 } || IsLeader();
@@ -212,6 +220,7 @@ internal sealed class Mover : IDisposable
             Uploaded = sliceUploaded,
             ReservedBlocks = _reservedBlocks,
             StoreFailed = _relief.OnStoreFailed,
+            IsAwaited = () => _relief.WantedBlocks > 0,
         };
 
     // The owner of the changes has written their marker, and notes the files that fail.
@@ -265,7 +274,7 @@ internal sealed class Mover : IDisposable
         {
             ServesGateway = _settings.ServesGateway,
         };
-        if (review.NeedsRepeating)
+        if (await review.IsDueAsync(isTime: true, cancellationToken))
             await review.ReviewAsync(_shares, cancellationToken);
         await review.ApplyPolicyAsync(_life!.Number, _positions, cancellationToken);
         return review;
@@ -276,13 +285,17 @@ internal sealed class Mover : IDisposable
     {
         var review = await BeginReviewAsync(cancellationToken);
         var delay = _settings.Archive.MaxDelay;
-        while (review.NeedsRepeating)
+        for (long last = _time.GetTimestamp(); ;)
         {
-            await Task.Delay(delay < MaxReviewDelay ? delay : MaxReviewDelay, _time, cancellationToken);
+            await Task.Delay(PollInterval, _time, cancellationToken);
             long start = _time.GetTimestamp();
+            if (!await review.IsDueAsync(_time.GetElapsedTime(last) >= delay, cancellationToken))
+                continue;
             await review.ReviewAsync(_shares, cancellationToken);
+            last = _time.GetTimestamp();
             var rest = _time.GetElapsedTime(start) * 9;
             delay = rest > _settings.Archive.MaxDelay ? rest : _settings.Archive.MaxDelay;
+            delay = delay < MaxReviewDelay ? delay : MaxReviewDelay;
         }
     }
 
@@ -330,7 +343,9 @@ internal sealed class Mover : IDisposable
             Task.WhenAll(Enumerable.Range(0, _settings.Archive.ParallelCount)
                 .Select(_ => KeepAsync(ForSpace("archive", ServeLargeAsync), mount))),
             KeepAsync(For("archive", token => _shared!.HelpAsync(token)), mount),
-            KeepAsync(ReviewAsync, mount, endsWhenDone: true),
+            KeepAsync(ReviewAsync, mount),
+            KeepAsync(token => _usage!.RecountAlwaysAsync(token), mount),
+            KeepAsync(token => _usage!.CountAheadAsync(token), mount),
             KeepAsync(ForSpace("release", token => MakeReleaseLoop().RunAsync(token)), mount),
             KeepAsync(For("clean", token => _catalogue!.RunAsync(IsLeader, token)), mount),
             KeepAsync(For("clean", token => _catalogue!.HelpAsync(IsLeader, token)), mount),
@@ -373,7 +388,14 @@ internal sealed class Mover : IDisposable
         }
 
         if (_group is null || life.Number != _life?.Number)
-            (_positions, _group) = (new ChangePositions(), new MoverGroup(_store, life.Number, _settings.Name, _time));
+        {
+            _positions = new ChangePositions();
+            _group = new MoverGroup(_store, life.Number, _settings.Name, _time)
+            {
+                Uncounted = token => FolderRecount.InvalidateAsync(_volume, token),
+            };
+        }
+
         _life = life;
         Copies.Join(life.Number);
 
@@ -386,6 +408,7 @@ internal sealed class Mover : IDisposable
             + (_settings.ServesGateway ? " with the key versitygw" : "");
         _group.KeepDays = ArchiveRetention.DaysStatedBy(_settings.Clean);
         _group.Policies = _settings.Release.ToDigest();
+        _group.HasRules = (await _volume.GetPolicyAsync(isFresh: true, cancellationToken)).Rules.Count > 0;
         await _group.BeatAsync(_positions, cancellationToken);
         _relief.OnStoreAnswered();
         _shares = _group.Shares;
@@ -397,6 +420,7 @@ internal sealed class Mover : IDisposable
             Archive = ArchiveSharedAsync,
             SliceBytes = _settings.Archive.SharedSliceSize,
         };
+        _usage = new UsageUpkeep(_volume, _group, _positions, _relief, _report, _time);
         _catalogue = new CatalogueUpkeep(_volume, _store, life, Copies, _settings.Clean, _report, _time);
         await _catalogue.NoteClockAsync(cancellationToken);
     }

@@ -48,7 +48,11 @@ internal sealed class ReleaseLoop(
     {
         // Any archiver may get any file, so the weakest policy would apply.
         if (!group.PoliciesDiffer)
-            return await releaser.ReleaseAsync(group.Shares, cancellationToken);
+        {
+            return await releaser.ReleaseAsync(group.Shares, cancellationToken)
+                + await releaser.ReleaseDueAsync(group.Shares, cancellationToken);
+        }
+
         report.Warn(ReleasePolicies.Disagreement);
         return 0;
     }

@@ -12,6 +12,7 @@ using ScoutFs.Archiver.TapeMoving;
 using ScoutFs.Archiver.TapeStores;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Platform.Hosts;
+using ScoutFs.Platform.Permissions;
 using ScoutFs.Tape.Scsi;
 
 namespace ScoutFs.Archiver.Sessions;
@@ -26,6 +27,9 @@ internal class ArchiverHost
 
     /// <summary>This process.</summary>
     public virtual ProcessIdentity Process => ProcessIdentity.Current;
+
+    /// <inheritdoc cref="Accounts.Current"/>
+    public virtual string User => Accounts.Current;
 
     /// <summary>Whether <c>run</c> listens for the requests of users.</summary>
     public bool ServesUsers { get; init; }
@@ -114,7 +118,7 @@ internal class ArchiverHost
     public async Task<StoreSet> OpenStoresAsync(ArchiverSettings settings, CancellationToken cancellationToken)
     {
         var stores = await StoreSet.OpenAsync(settings.Stores, OpenStore, Time, cancellationToken);
-        stores.Process = Process;
+        (stores.Process, stores.Journal.Keep) = (Process, settings.JournalKeep);
         return stores;
     }
 }

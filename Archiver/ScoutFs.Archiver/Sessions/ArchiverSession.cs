@@ -22,6 +22,9 @@ internal sealed class ArchiverSession(
 {
     private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(10);
 
+    private readonly CancellationTokenSource _ending = new();
+    private Task _journaling = Task.CompletedTask;
+
     /// <summary>The configuration.</summary>
     public ArchiverSettings Settings { get; } = settings;
 
@@ -65,6 +68,13 @@ internal sealed class ArchiverSession(
             stores.Dispose();
             throw;
         }
+    }
+
+    /// <summary>Writes the journal in the background, on behalf of a user.</summary>
+    public void BeginJournal(Actor actor)
+    {
+        Stores.Journal.Actor = actor;
+        _journaling = Stores.Journal.RunAsync(Volume, Warn, _ending.Token);
     }
 
     /// <summary>The volume's epoch. A rollback of the volume is reported.</summary>
@@ -155,6 +165,8 @@ internal sealed class ArchiverSession(
             Warn($"Damage in the archive was not repaired: {exception.Message} Run \"scoutfs-archiver verify\".");
         }
 
+        await EndJournalAsync();
+
         // Lost evidence costs only a read.
         await Stores.SaveEvidenceAsync(timeout.Token).WaitAsync(timeout.Token)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -165,6 +177,24 @@ internal sealed class ArchiverSession(
     }
 
     private static void Warn(string message) => Console.Error.WriteLine(NameText.Escape(message));
+
+    private async Task EndJournalAsync()
+    {
+        using var timeout = new CancellationTokenSource(SettleTimeout, Time);
+        var failure = await Attempt.CatchAsync(
+            () => FlushAsync(timeout.Token).WaitAsync(timeout.Token), cause => cause is OperationCanceledException);
+        if (failure is not null)
+            Warn("The journal was not written: the volume or the store does not respond.");
+        _ending.Dispose();
+
+        async Task FlushAsync(CancellationToken end)
+        {
+            await _ending.CancelAsync();
+            await _journaling.WaitAsync(CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (await Stores.Journal.FlushAsync(Volume, end) is { } fault)
+                Warn(fault);
+        }
+    }
 
     private async Task<VolumeEpoch> FindEpochAsync(CancellationToken cancellationToken)
     {

@@ -4,11 +4,13 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Sessions;
 
@@ -20,6 +22,9 @@ internal sealed class TrackedStores(ArchiverHost host)
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<(string Name, string Location), StoreWatchdog> _watchdogs = new();
+
+    /// <summary>What the journal gets if the command succeeds; null: nothing.</summary>
+    public (Actor Actor, string Text)? Change { get; init; }
 
     /// <summary>Connects to a store.</summary>
     public IObjectStore Open(StoreSettings store) => host.OpenStore(store, WatchdogOf(store));
@@ -66,5 +71,11 @@ internal sealed class TrackedStores(ArchiverHost host)
         }
 
         await stores.Failures.SettleAsync(volume, command, hasFailed: exitCode != 0, thrown: null);
+        if (exitCode != 0 || Change is not var (actor, text))
+            return;
+        stores.Journal.Actor = actor;
+        stores.Journal.NoteCommand(text);
+        if (await stores.Journal.FlushAsync(volume, end) is { } fault)
+            await Console.Error.WriteLineAsync(NameText.Escape(fault));
     }
 }

@@ -59,6 +59,8 @@ internal static class ArchiverConfiguration
             MoreStores = [.. stores.Skip(1)],
             MetricsAddress = metricsAddress,
             Metrics = metrics,
+            Alerts = AlertSettings.Read(reader),
+            JournalKeep = TimeSpan.FromDays(reader.Number("journal:keepDays", 0, 36_500)),
             Overdue = overdue,
             RecallOverdue = recallOverdue,
             Archive = archive,

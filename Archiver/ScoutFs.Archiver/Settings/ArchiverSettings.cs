@@ -23,6 +23,15 @@ internal sealed record ArchiverSettings
     /// <summary>TLS and authentication for that address.</summary>
     public MetricsSettings Metrics { get; init; } = new();
 
+    /// <summary>Where <c>run</c> sends alerts.</summary>
+    public AlertSettings Alerts { get; init; } = new();
+
+    /// <summary>Whether <c>run</c> must know its health.</summary>
+    public bool IsMonitored => MetricsAddress is not null || Alerts.HasChannel;
+
+    /// <summary>How long the journal keeps its entries; zero: there is no journal.</summary>
+    public TimeSpan JournalKeep { get; init; }
+
     /// <summary>How long a change may remain unarchived after its quiet time before that is unhealthy.</summary>
     public TimeSpan Overdue { get; init; }
 

@@ -34,6 +34,13 @@ internal sealed record ReleaseSettings(
     /// <summary>Other settings for some directories.</summary>
     public IReadOnlyList<DirectoryPolicy> Policies { get; init; } = [];
 
-    /// <summary>In the settings for one file: the directory whose policy forbids its release.</summary>
-    public string? KeptBy { get; init; }
+    /// <summary>Only files whose <see cref="ReleaseAfter"/> has passed are released.</summary>
+    public bool IsOnlyDue { get; init; }
+
+    /// <summary>In the settings for one file: it is released when it has not been used for so long, however full the
+    /// volume is.</summary>
+    public TimeSpan? ReleaseAfter { get; init; }
+
+    /// <summary>In the settings for one file: why a policy forbids its release.</summary>
+    public string? WhyKept { get; init; }
 }

@@ -45,6 +45,18 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
     /// <summary>As in <see cref="MoverRecord"/>.</summary>
     public string? Policies { get; set; }
 
+    /// <summary>The volume's policy has rules. Thread-safe.</summary>
+    public bool HasRules { get; set; }
+
+    /// <summary>A mover that is alive neither counts usage nor follows rules. Thread-safe.</summary>
+    public bool HasOlderMover { get; private set; }
+
+    /// <summary>Awaited before the progress of such a mover, alive or not, is taken over.</summary>
+    public Func<CancellationToken, Task>? Uncounted { get; init; }
+
+    /// <summary>This mover does the volume-wide work, because its name sorts first. Thread-safe.</summary>
+    public bool IsLeader => Alive is [var first, ..] && first == _name;
+
     /// <summary>A mover that is alive has other <see cref="Policies"/>. Thread-safe.</summary>
     public bool PoliciesDiffer { get; private set; }
 
@@ -80,9 +92,11 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
         var alive = new List<string> { _name };
         var dead = new List<string>();
         var helpers = new List<string>();
-        bool leadsReplication = true, policiesDiffer = false, hasSilent = false;
+        bool leadsReplication = true, policiesDiffer = false, hasSilent = false, hasOlder = false;
         foreach (var (name, record) in await ListAsync(store, _folder, cancellationToken))
         {
+            if (!record.Counts && Uncounted is not null && record.Positions.Any(seq => seq > 0))
+                await Uncounted(cancellationToken);
             positions.Learn(record.Positions);
             if (!_hasJoined)
                 ArchivedUntil = Math.Max(ArchivedUntil, record.ArchivedUntil);
@@ -104,6 +118,7 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
                 alive.Add(name);
                 hasSilent |= !isNew && time.GetElapsedTime(seen.Since, now) >= 2 * Interval;
                 policiesDiffer |= record.Policies is not null && record.Policies != Policies;
+                hasOlder |= !record.Counts;
                 if (record.Format >= StoreMark.MergeFormat)
                     helpers.Add(name);
                 leadsReplication &= !record.Replicates || string.CompareOrdinal(_name, name) < 0;
@@ -114,7 +129,8 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
             dead.Add(KeyOf(name));
         }
 
-        _hasJoined = true;
+        (_hasJoined, HasOlderMover) = (true, hasOlder);
+        policiesDiffer |= HasRules && hasOlder;
         await WriteAsync(positions, hasEnded: false, cancellationToken);
 
         // Their positions and failures are now in this mover's own record.
@@ -211,12 +227,15 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
             Positions = positions.ToDurable(),
             HasEnded = hasEnded,
             Replicates = true,
+            Counts = true,
             Format = StoreMark.CurrentFormat,
             Time = time.GetUtcNow().ToUnixTimeSeconds(),
             Host = store.Set.Process.Host,
             MountId = MountId,
             Exclude = Exclude,
-            Policies = Policies,
+
+            // The difference keeps that mover from releasing files.
+            Policies = HasRules && HasOlderMover ? $"{Policies} with rules" : Policies,
             KeepDays = KeepDays,
             ProcessId = store.Set.Process.Id,
             ArchivedUntil = ArchivedUntil,

@@ -33,7 +33,7 @@ internal sealed class StoreSet : IDisposable
         TimeProvider time)
     {
         (ArchiveId, Time, Damage) = (archiveId ?? "", time, new DamageLedger(this));
-        Failures = new FailureLedger(this);
+        (Failures, Journal) = (new FailureLedger(this), new Journal(this));
         string[] names = [.. stores.Select(store => store.Name)];
         _connections.AddRange(
             stores.Select(store => new StoreConnection(store.Location, archiveId, () => open(store))));
@@ -70,6 +70,9 @@ internal sealed class StoreSet : IDisposable
 
     /// <summary>The failures of the work on them.</summary>
     public FailureLedger Failures { get; }
+
+    /// <summary>Records who has recalled, released and changed what.</summary>
+    public Journal Journal { get; }
 
     /// <summary>Opens the archive of the first store that responds.</summary>
     /// <exception cref="StoreException">None does; the message is about the first.</exception>

@@ -11,19 +11,19 @@ using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Client;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
 using static ScoutFs.Archiver.Volumes.ClientCalls;
+using static ScoutFs.Archiver.Volumes.ClientRecords;
 
 namespace ScoutFs.Archiver.Volumes;
 
 /// <summary>A volume that is mounted on this host, accessed through ScoutFs.Client.</summary>
 internal sealed class ClientVolume : IArchiveVolume
 {
-    private const long BlockBytes = 4096;
-
     // The end of the year 9999.
     private const long MaxMs = 253_402_300_800_000;
 
@@ -31,7 +31,7 @@ internal sealed class ClientVolume : IArchiveVolume
     private const int MaxPieceBytes = 1 << 20;
     private const int MaxChangesBytes = 2 << 20;
 
-    private static readonly TimeSpan NamesLifetime = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan CacheLifetime = TimeSpan.FromSeconds(10);
 
     private readonly ScoutFsVolume _anyMount;
     private readonly bool _isWindows;
@@ -39,12 +39,11 @@ internal sealed class ClientVolume : IArchiveVolume
     // The archive's ID. Tags of other archives are ignored.
     private readonly string _archive;
 
-    // Volumes of format version 1 have no xattr index and no quotas, but can still be archived.
-    private bool _hasIndex;
 
     private ScoutFsVolume _volume;
 
-    private volatile CachedNames? _names;
+    private volatile Cached<VolumeNames>? _names;
+    private volatile Cached<VolumePolicy>? _policy;
 
     private ClientVolume(ScoutFsVolume volume, string archive, bool isWindows, VolumeState state)
     {
@@ -54,6 +53,12 @@ internal sealed class ClientVolume : IArchiveVolume
 
     /// <inheritdoc/>
     public ulong MountId { get; private set; }
+
+    /// <inheritdoc/>
+    public bool HasIndex { get; private set; }
+
+    /// <inheritdoc/>
+    public ulong Fsid => _volume.Fsid;
 
     /// <summary>Where it is mounted.</summary>
     public string MountPoint => _volume.MountPoint;
@@ -147,7 +152,10 @@ internal sealed class ClientVolume : IArchiveVolume
     public async Task<NodeState> GetNodeAsync(CancellationToken cancellationToken)
     {
         var node = await RunAsync(_volume.GetNodeReportAsync(cancellationToken));
-        return new NodeState(new DiskIdentity(node.MetadataDiskId, node.DataDiskId), node.Problems);
+        var codes = node.ProblemCodes;
+        return new NodeState(
+            new DiskIdentity(node.MetadataDiskId, node.DataDiskId),
+            [.. node.Problems.Select((text, index) => new Problem(codes.ElementAtOrDefault(index) ?? "mount", text))]);
     }
 
     /// <inheritdoc/>
@@ -171,15 +179,21 @@ internal sealed class ClientVolume : IArchiveVolume
     /// <inheritdoc/>
     public async ValueTask<VolumeNames> GetNamesAsync(CancellationToken cancellationToken)
     {
-        if (_names is { } cached && Stopwatch.GetElapsedTime(cached.Time) < NamesLifetime)
-            return cached.Names;
+        if (_names is { } cached && Stopwatch.GetElapsedTime(cached.Time) < CacheLifetime)
+            return cached.Value;
         var names = VolumeNames.Of(
             await RunAsync(_volume.GetXattrAsync(InodeState.RootIno, VolumeNames.CaseXattr, cancellationToken)),
             await RunAsync(_volume.GetXattrAsync(InodeState.RootIno, VolumeNames.MapXattr, cancellationToken)),
             _isWindows);
-        _names = new CachedNames(names, Stopwatch.GetTimestamp());
+        _names = new(names, Stopwatch.GetTimestamp());
         return names;
     }
+
+    /// <inheritdoc/>
+    public async Task<VolumePolicy> GetPolicyAsync(bool isFresh, CancellationToken cancellationToken) =>
+        !isFresh && _policy is { } cached && Stopwatch.GetElapsedTime(cached.Time) < CacheLifetime
+            ? cached.Value
+            : (_policy = new(await VolumePolicy.ReadAsync(this, cancellationToken), Stopwatch.GetTimestamp())).Value;
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<ChangedInode> ListChangesAsync(
@@ -248,13 +262,27 @@ internal sealed class ClientVolume : IArchiveVolume
         {
             if (unindexed is not null && unindexed != indexed)
                 edits.Add((ino, FileEdit.RemoveXattr(ino, unindexed)));
-            if (indexed is not null && _hasIndex)
+            if (indexed is not null && HasIndex)
                 edits.Add((ino, FileEdit.SetXattr(ino, indexed, [])));
             edits.Add((ino, FileEdit.SetXattr(ino, FileTag.Name, (tag with { Archive = _archive }).ToBytes())));
         }
 
         return ChangeAsync(edits, cancellationToken);
     }
+
+    /// <inheritdoc/>
+    public Task<IReadOnlyDictionary<ulong, VolumeCallException>> ChangeXattrsAsync(
+        IReadOnlyCollection<XattrChange> changes, CancellationToken cancellationToken) => ChangeAsync(
+        [
+            .. changes.Select(change => (change.Ino, change.Value is { } text
+                ? FileEdit.SetXattr(change.Ino, change.Name, Encoding.ASCII.GetBytes(text))
+                : FileEdit.RemoveXattr(change.Ino, change.Name))),
+        ],
+        cancellationToken);
+
+    /// <inheritdoc/>
+    public IAsyncEnumerable<XattrTotal> ListTotalsAsync(CancellationToken cancellationToken) =>
+        ListAsync(_volume.ListTotalsAsync(cancellationToken), cancellationToken);
 
     /// <inheritdoc/>
     public async Task SetReleasedAsync(
@@ -298,7 +326,7 @@ internal sealed class ClientVolume : IArchiveVolume
 
     /// <inheritdoc/>
     public IAsyncEnumerable<ulong> ListExcludedAsync(CancellationToken cancellationToken) =>
-        _hasIndex
+        HasIndex
             ? ListIndexAsync(ReleaseIndex.FirstClass, ReleaseIndex.Never, ReleaseIndex.Never, cancellationToken)
                 .Select(file => file.Ino)
             : AsyncEnumerable.Empty<ulong>();
@@ -323,7 +351,7 @@ internal sealed class ClientVolume : IArchiveVolume
     {
         await RunAsync(_volume.SetXattrAsync(ino, name, value, cancellationToken));
         if (ino == InodeState.RootIno)
-            _names = null;
+            (_names, _policy) = (null, null);
     }
 
     /// <inheritdoc/>
@@ -577,13 +605,16 @@ internal sealed class ClientVolume : IArchiveVolume
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<string>> ListQuotaRulesAsync(CancellationToken cancellationToken) =>
-        _hasIndex ? (await CollectAsync(_volume.ListQuotaRulesAsync(cancellationToken))).ConvertAll(QuotaText.Of) : [];
+        HasIndex ? (await CollectAsync(_volume.ListQuotaRulesAsync(cancellationToken))).ConvertAll(QuotaText.Of) : [];
 
     /// <inheritdoc/>
     public Task AddQuotaRuleAsync(string rule, CancellationToken cancellationToken) =>
-        RunAsync(_volume.AddQuotaRuleAsync(
-            QuotaText.TryParse(rule) ?? throw new VolumeCallException(VolumeFault.Refused, "The line is damaged."),
-            cancellationToken));
+        RunAsync(_volume.AddQuotaRuleAsync(QuotaText.Parse(rule), cancellationToken));
+
+    /// <inheritdoc/>
+    public Task RemoveQuotaRuleAsync(string rule, CancellationToken cancellationToken) => Attempt.CatchAsync(
+        () => RunAsync(_volume.DeleteQuotaRuleAsync(QuotaText.Parse(rule), cancellationToken)),
+        failure => failure is VolumeCallException { Fault: VolumeFault.Gone });
 
     /// <inheritdoc/>
     public Task RetainAsync(ulong ino, CancellationToken cancellationToken) =>
@@ -672,25 +703,11 @@ internal sealed class ClientVolume : IArchiveVolume
         _anyMount.Dispose();
     }
 
-    private static WaitingProgram ProgramOf(WaitingReader waiting) =>
-        new(waiting.Ino, (ulong)waiting.Offset, waiting.Program, waiting.Since.ToUnixTimeMilliseconds())
-        {
-            IsWrite = waiting.Operation == WaitingOperation.Write,
-            IsResize = waiting.Operation == WaitingOperation.ChangeSize,
-        };
-
-    private static LinkRecord LinkOf(ulong directory, string name) =>
-        new() { Directory = directory, Name = RecordText.Encode(name) };
-
-    private static bool IsOwn(string name) =>
-        name == FileTag.Name || ReleaseIndex.IsAttribute(name) || ReleasedCopy.VersionOf(name) is not null
-        || EpochMarker.IsAttribute(name) || WaitNotice.RidOf(name) is not null;
-
     [MemberNotNull(nameof(_volume))]
     private void Bind(VolumeState state)
     {
-        (_volume, _hasIndex, _names) = (_anyMount.ForMount(state.MountId), state.FormatVersion > 1, null);
-        MountId = state.MountId;
+        (_volume, HasIndex, _names) = (_anyMount.ForMount(state.MountId), state.FormatVersion > 1, null);
+        (MountId, _policy) = (state.MountId, null);
     }
 
     private async Task<IReadOnlyDictionary<ulong, VolumeCallException>> ChangeAsync(
@@ -727,9 +744,12 @@ internal sealed class ClientVolume : IArchiveVolume
             others,
             Parse(file.Xattrs.GetValueOrDefault(FileTag.Name)),
             note?.Copy,
-            !_hasIndex || file.Xattrs.Keys.Any(ReleaseIndex.IsAttribute))
+            !HasIndex || file.Xattrs.Keys.Any(ReleaseIndex.IsAttribute))
         {
             KeptBlocks = note?.KeptBlocks ?? 0,
+            Derived = file.Xattrs.Where(xattr => DerivedNames.Includes(xattr.Key))
+                .ToDictionary(xattr => xattr.Key, xattr => Encoding.ASCII.GetString(xattr.Value)),
+            IsIndexedAsExcluded = file.Xattrs.ContainsKey(ReleaseIndex.Excluded),
             GatewayFlags = ReadsGatewayFlags ? GatewayXattr.FlagsOf(others) : GatewayFlags.None,
         };
     }
@@ -744,24 +764,5 @@ internal sealed class ClientVolume : IArchiveVolume
     private Task<List<string>> ListNamesAsync(ulong ino, CancellationToken cancellationToken) =>
         CollectAsync(_volume.ListXattrsAsync(ino, cancellationToken));
 
-    private static InodeState ToState(FileState file) => new()
-    {
-        Ino = file.Ino,
-        Mode = file.Mode,
-        Uid = file.Uid,
-        Gid = file.Gid,
-        Size = (ulong)file.Size,
-        MetaSeq = file.MetaSeq,
-        DataSeq = file.DataSeq,
-        DataVersion = file.Version.DataVersion,
-        OnlineBlocks = (ulong)(file.OnlineBytes / BlockBytes),
-        OfflineBlocks = (ulong)(file.OfflineBytes / BlockBytes),
-        Mtime = new RecordTime(file.ModifyTime.Seconds, file.ModifyTime.Nanoseconds),
-        Atime = file.AccessTime is { } atime ? new RecordTime(atime.Seconds, atime.Nanoseconds) : null,
-        Crtime = new RecordTime(file.CreationTime.Seconds, file.CreationTime.Nanoseconds),
-        IsRetained = file.IsRetained,
-        Project = file.ProjectId,
-    };
-
-    private sealed record CachedNames(VolumeNames Names, long Time);
+    private sealed record Cached<T>(T Value, long Time);
 }

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Client;
 
 namespace ScoutFs.Archiver.Volumes;
@@ -15,8 +16,14 @@ internal interface IArchiveVolume : IDisposable
     /// <summary>The rid of the mount.</summary>
     ulong MountId { get; }
 
+    /// <summary>The volume's FSID.</summary>
+    ulong Fsid { get; }
+
     /// <summary>Where it is mounted.</summary>
     string MountPoint { get; }
+
+    /// <summary>False for format version 1, which has neither an index of xattrs nor quotas.</summary>
+    bool HasIndex => true;
 
     /// <summary>Asks the daemon for its disks and its health.</summary>
     Task<NodeState> GetNodeAsync(CancellationToken cancellationToken);
@@ -54,6 +61,9 @@ internal interface IArchiveVolume : IDisposable
     /// <summary>How names are compared. The result may be some seconds old.</summary>
     ValueTask<VolumeNames> GetNamesAsync(CancellationToken cancellationToken);
 
+    /// <summary>The volume's policy. Unless it must be fresh, the result may be some seconds old.</summary>
+    Task<VolumePolicy> GetPolicyAsync(bool isFresh, CancellationToken cancellationToken);
+
     /// <summary>Inodes whose last change has a seq in a range, in the order of seqs.</summary>
     IAsyncEnumerable<ChangedInode> ListChangesAsync(ulong firstSeq, ulong lastSeq, CancellationToken cancellationToken);
 
@@ -84,6 +94,15 @@ internal interface IArchiveVolume : IDisposable
     /// <returns>Why it failed for some, by inode number.</returns>
     Task<IReadOnlyDictionary<ulong, VolumeCallException>> SetTagsAsync(
         IReadOnlyCollection<TagChange> changes, CancellationToken cancellationToken);
+
+    /// <summary>Changes derived xattrs in one call, in order. A failure skips the rest for that inode.</summary>
+    /// <returns>Why it failed for some, by inode number.</returns>
+    Task<IReadOnlyDictionary<ulong, VolumeCallException>> ChangeXattrsAsync(
+        IReadOnlyCollection<XattrChange> changes, CancellationToken cancellationToken);
+
+    /// <summary>The committed totals of all applications, ascending. They are current after a sync, or some seconds
+    /// later.</summary>
+    IAsyncEnumerable<XattrTotal> ListTotalsAsync(CancellationToken cancellationToken);
 
     /// <summary>Writes the release note, which names the copy to recall from, before a file's blocks are
     /// released.</summary>
@@ -200,6 +219,9 @@ internal interface IArchiveVolume : IDisposable
     /// <summary>Adds such a rule.</summary>
     Task AddQuotaRuleAsync(string rule, CancellationToken cancellationToken);
 
+    /// <summary>Removes one, if it exists.</summary>
+    Task RemoveQuotaRuleAsync(string rule, CancellationToken cancellationToken);
+
     /// <summary>Puts a file under retention.</summary>
     Task RetainAsync(ulong ino, CancellationToken cancellationToken);
 
@@ -239,5 +261,5 @@ internal interface IArchiveVolume : IDisposable
 
 /// <summary>What the daemon knows of its mount.</summary>
 /// <param name="Disks">The disks that it has mounted.</param>
-/// <param name="Problems">Why files may be unreadable.</param>
-internal sealed record NodeState(DiskIdentity Disks, IReadOnlyList<string> Problems);
+/// <param name="Problems">What an administrator must attend to.</param>
+internal sealed record NodeState(DiskIdentity Disks, IReadOnlyList<Problem> Problems);

@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Collections.Immutable;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Platform.Text;
 
@@ -25,6 +26,12 @@ internal sealed record InodeDescription(
     /// <summary>How many 4 KiB blocks at its start the last release left online.</summary>
     public ulong KeptBlocks { get; init; }
 
+    /// <summary>Its <see cref="DerivedNames"/>, with their values.</summary>
+    public IReadOnlyDictionary<string, string> Derived { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+
+    /// <summary>It has <see cref="ReleaseIndex.Excluded"/>.</summary>
+    public bool IsIndexedAsExcluded { get; init; }
+
     /// <summary>What versitygw has asked for; none unless the configuration honors that.</summary>
     public GatewayFlags GatewayFlags { get; init; }
 
@@ -45,4 +52,13 @@ internal sealed record InodeDescription(
 
     /// <summary>The file, or any file below the directory, is never released.</summary>
     public bool IsPinned => Pin.IsSet(Xattrs);
+
+    /// <summary>The description after a change of its tag.</summary>
+    public InodeDescription After(TagChange change) => this with
+    {
+        Tag = change.Tag,
+        IsIndexed = change.Indexed is not null || (IsIndexed && change.Unindexed is null),
+        IsIndexedAsExcluded = change.Indexed == ReleaseIndex.Excluded
+            || (IsIndexedAsExcluded && change.Unindexed != ReleaseIndex.Excluded),
+    };
 }

@@ -21,7 +21,12 @@ internal static class QuotaText
         return string.Join(' ', numbers.Select(number => number.ToString(CultureInfo.InvariantCulture)));
     }
 
-    /// <summary>The rule of a line; null when it is damaged.</summary>
+    /// <summary>The rule of a line.</summary>
+    /// <exception cref="VolumeCallException">The line is damaged.</exception>
+    public static QuotaRule Parse(string line) =>
+        TryParse(line) ?? throw new VolumeCallException(VolumeFault.Refused, "The line is damaged.");
+
+    /// <summary>The same; null when it is damaged.</summary>
     public static QuotaRule? TryParse(string line)
     {
         string[] words = line.Split(' ');

@@ -7,6 +7,9 @@ namespace ScoutFs.Archiver.Volumes;
 /// <param name="SinceMs">When the wait began, in milliseconds since 1970.</param>
 internal readonly record struct WaitingProgram(ulong Ino, ulong Offset, string Program, long SinceMs)
 {
+    /// <summary>Its UID or SID; null when that is not known.</summary>
+    public string? User { get; init; }
+
     /// <summary>It writes, and needs the whole file online at once.</summary>
     public bool IsWrite { get; init; }
 

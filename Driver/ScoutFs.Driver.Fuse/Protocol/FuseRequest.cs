@@ -127,7 +127,11 @@ internal abstract class FuseRequest
                 FuseOpcode.SetAttr => (DataWaitOp.ChangeSize, Arguments<FuseSetAttrIn>().Size, 0u),
                 _ => default,
             };
-            request = new ProgramRequest(Header.Node, offset, length, op, (int)Header.Pid, "");
+            request = new ProgramRequest(Header.Node, offset, length, op, (int)Header.Pid, "")
+            {
+                // The kernel's own requests have no caller.
+                User = Header.Pid == 0 && Header.Uid == 0 ? null : $"{Header.Uid}",
+            };
             return op != DataWaitOp.None;
         }
     }

@@ -64,6 +64,9 @@ internal enum ControlFunction
 
     /// <summary>Returns the UID and GID that belong to a SID alone.</summary>
     MapSid = 0x80e,
+
+    /// <summary>Returns the SID that is shown for a UID or GID.</summary>
+    MapId = 0x80f,
 }
 
 /// <summary>Handles the DeviceIoControl calls of archive agents.</summary>
@@ -148,6 +151,8 @@ internal sealed class ControlCodes(
                 var (uid, gid) = ids.Value.OwnIdsOf(Sid.Take(input.Span));
                 BinaryPrimitives.WriteUInt64LittleEndian(answer, uid | ((ulong)gid << 32));
                 return answer[..ByteCount];
+            case ControlFunction.MapId:
+                return MapId(input.Span, answer.AsSpan(..replyBytes));
             case ControlFunction.Stat:
                 request = ArchiveRequest.StatMore;
                 break;
@@ -181,6 +186,17 @@ internal sealed class ControlCodes(
         file.LastError = ErrnoMap.Of(error);
         BinaryPrimitives.WriteInt64LittleEndian(answer, count);
         return new NtResult<byte[]>(StatusMap.Of(error), answer[..replyBytes]);
+    }
+
+    private NtResult<byte[]> MapId(ReadOnlySpan<byte> input, Span<byte> reply)
+    {
+        if (input.Length != 2 * sizeof(uint))
+            return NtStatus.InvalidParameter;
+        uint id = BinaryPrimitives.ReadUInt32LittleEndian(input);
+        byte[] sid = input[sizeof(uint)] == 0 ? ids.Value.SidOfUser(id) : ids.Value.SidOfGroup(id);
+        return sid.AsSpan().TryCopyTo(reply[ByteCount..])
+            ? reply[..(ByteCount + sid.Length)].ToArray()
+            : NtStatus.BufferTooSmall;
     }
 
     // The output of calls that return only a status.

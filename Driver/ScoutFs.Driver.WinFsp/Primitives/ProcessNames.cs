@@ -2,6 +2,7 @@ using System;
 using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using System.Security.Principal;
 using Microsoft.Win32.SafeHandles;
 
 namespace ScoutFs.Driver.WinFsp.Primitives;
@@ -17,6 +18,7 @@ internal static unsafe partial class ProcessNames
     private const string Surrogate = "dllhost";
     private const string ThumbnailAppId = "AB8902B4-09CA-4BB6-B78D-A8F59079A8D5";
     private const uint QueryLimitedInformation = 0x1000;
+    private const uint TokenQuery = 8;
     private const int ProcessCommandLineInformation = 60;
     private const int KeptMs = 1000;
 
@@ -52,6 +54,19 @@ internal static unsafe partial class ProcessNames
     public static bool IsAmong(string name, ImmutableArray<string> names) =>
         names.Contains(name, StringComparer.OrdinalIgnoreCase) || (name == ThumbnailHost && IsAmong(Surrogate, names));
 
+    /// <summary>Returns the SID of a process's user; null if it cannot be read.</summary>
+    public static string? FindUser(int processId)
+    {
+        if (!OperatingSystem.IsWindows())
+            return null;
+        using var process = OpenProcess(QueryLimitedInformation, 0, processId);
+        if (process.IsInvalid || OpenProcessToken(process, TokenQuery, out var token) == 0)
+            return null;
+        using (token)
+        using (var identity = new WindowsIdentity(token.DangerousGetHandle()))
+            return identity.User?.Value;
+    }
+
     // Empty if it cannot be read. The result is a UNICODE_STRING, followed by its text.
     private static string ReadCommandLine(int processId)
     {
@@ -69,6 +84,11 @@ internal static unsafe partial class ProcessNames
     [LibraryImport("kernel32.dll")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
     private static partial SafeProcessHandle OpenProcess(uint access, int inherits, int processId);
+
+    [LibraryImport("advapi32.dll")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
+    private static partial int OpenProcessToken(
+        SafeProcessHandle process, uint access, out SafeAccessTokenHandle token);
 
     [LibraryImport("ntdll.dll")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]

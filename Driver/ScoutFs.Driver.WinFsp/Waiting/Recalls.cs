@@ -71,7 +71,10 @@ internal sealed class Recalls(WinFspOptions options, OpenFiles open, RecallWaite
         where inos.Contains(wait.File.Ino) && wait.Range.Length != 0
         let op = wait.Range.Length is null ? DataWaitOp.Write : DataWaitOp.Read
         let id = wait.Requester.ProcessIds.FirstOrDefault()
-        select new ProgramRequest(wait.File.Ino, wait.Range.Offset, wait.Range.Length ?? 1, op, id, ProgramOf(id));
+        select new ProgramRequest(wait.File.Ino, wait.Range.Offset, wait.Range.Length ?? 1, op, id, ProgramOf(id))
+        {
+            User = ProcessNames.FindUser(id),
+        };
 
     /// <summary>Returns the name of a process; "" if it has exited.</summary>
     public Func<int, string> ProgramOf { get; set; } = static _ => "";

@@ -407,6 +407,7 @@ internal sealed partial class ArchiveService
             SinceMs = wait.SinceMs,
             ProcessId = (uint)request.ProcessId,
             Program = request.Program ?? "",
+            User = request.User ?? "",
             RequestOffset = request.Offset,
             RequestLength = request.Length,
             Reason = node.WaitReasons.Find(wait.Ino),

@@ -25,12 +25,7 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
 
     /// <inheritdoc/>
     public override Task<NodeReport> GetNodeReport(NodeReportRequest request, ServerCallContext context) =>
-        RunAsync(context, _ => Task.FromResult(new NodeReport
-        {
-            MetadataDiskId = node.Fingerprints!.Value.Meta.ToString(),
-            DataDiskId = node.Fingerprints.Value.Data.ToString(),
-            Problems = { node.Problems },
-        }));
+        RunAsync(context, _ => Task.FromResult(NodeReports.Of(node)));
 
     /// <inheritdoc/>
     public override Task<FindFileReply> FindFile(FindFileRequest request, ServerCallContext context) =>

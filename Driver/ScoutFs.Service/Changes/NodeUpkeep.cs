@@ -62,6 +62,9 @@ internal sealed class NodeUpkeep
     /// <summary>A message if the certificate has expired; otherwise null.</summary>
     public string? Expiry => _credentials?.ExpiresAt < _time.GetUtcNow() ? _credentials.Warning : null;
 
+    /// <summary>A message if it expires soon or has expired; otherwise empty.</summary>
+    public string CertificateWarning => _credentials?.Warning ?? "";
+
     private CertificateUpkeep Certificates => _certificates ?? throw WithoutTls;
 
     private static NodeException WithoutTls => new("It uses no certificate, because its addresses are on loopback.");

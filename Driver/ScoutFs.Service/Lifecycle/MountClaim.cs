@@ -69,6 +69,9 @@ internal sealed class MountClaim(
     /// <summary>Applies new certificates and settings; null in standalone mode or before the mount.</summary>
     public NodeUpkeep? Upkeep { get; private set; }
 
+    /// <summary>Watches the free space.</summary>
+    public SpaceMonitor Space { get; } = new(plan.Meta, plan.Data, log);
+
     /// <summary>The corrupt blocks that the node has met.</summary>
     public CorruptionReport Corruption { get; } = new(log);
 
@@ -151,7 +154,7 @@ internal sealed class MountClaim(
         }
 
         Volatile.Write(ref _node, node);
-        node.Mount.AddLoop(token => new SpaceMonitor(plan.Meta, plan.Data, log).RunAsync(node.Fs, time, token));
+        node.Mount.AddLoop(token => Space.RunAsync(node.Fs, time, token));
         node.Mount.CorruptItem = Corruption.OnCorruptItem;
         node.Mount.AddLoop(token => Corruption.RunAsync(meta, time, token));
         if (Upkeep is not null)

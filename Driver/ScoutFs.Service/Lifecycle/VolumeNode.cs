@@ -148,10 +148,27 @@ internal sealed class VolumeNode : IAsyncDisposable
         ? Frozen
         : $"{_claim.Upkeep?.Expiry ?? _claim.Corruption.Notice} {Volatile.Read(ref _frontEnd)?.Notice}".Trim());
 
-    /// <summary>The reasons why files may be unreadable or the mount is impaired. A freeze is not one.</summary>
-    public IEnumerable<string> Problems =>
-        new[] { ConditionWith(note: null).Message, _claim.Corruption.Notice ?? "", Scrub?.Notice ?? "" }
-            .Where(static problem => problem.Length > 0);
+    /// <summary>The reasons why files may be unreadable, or the mount is impaired or soon will be, with their stable
+    /// codes. A freeze is not one.</summary>
+    public IEnumerable<(string Code, string Message)> Problems
+    {
+        get
+        {
+            var (state, message) = ConditionWith(note: null);
+            string code = state == NodeState.Isolated ? "mount-isolated"
+                : Fences?.Waits.Any(static wait => wait.IsWanted) == true ? "fence-pending"
+                : "mount";
+            (string Code, string Message)[] all =
+            [
+                (code, message),
+                ("metadata-corrupt", _claim.Corruption.Notice ?? ""),
+                ("metadata-corrupt", Scrub?.Notice ?? ""),
+                ("metadata-full", _claim.Space.MetaNotice),
+                ("certificate-expiring", _claim.Upkeep?.CertificateWarning ?? ""),
+            ];
+            return all.Where(static problem => problem.Message.Length > 0);
+        }
+    }
 
     /// <summary>Identifies a device.</summary>
     public Func<IBlockDevice, DiskFingerprint> Identify { get; init; } = DiskFingerprint.Of;

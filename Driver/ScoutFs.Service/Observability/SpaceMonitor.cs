@@ -24,6 +24,11 @@ internal sealed class SpaceMonitor(string meta, string data, ILogger log)
     private bool _isMetaLow;
     private bool _isDataLow;
 
+    /// <summary>A message while the metadata device is nearly full; otherwise empty. Thread-safe.</summary>
+    public string MetaNotice => Volatile.Read(ref _isMetaLow)
+        ? $"The metadata device {meta} is nearly full. Grow it, or delete files."
+        : "";
+
     /// <summary>Polls the free space until canceled.</summary>
     /// <param name="fs">The volume.</param>
     /// <param name="time">Clock.</param>

@@ -60,6 +60,11 @@ internal static class Program
         Description = "Run random lives of an archive on tape.",
     };
 
+    private static readonly Option<string> PolicySeeds = new("--policy-seeds")
+    {
+        Description = "Run random changes of files, folders and rules, and compare usage and releases with a model.",
+    };
+
     private static readonly Option<string> Cases = new("--tape-cases")
     {
         Description = "Run the fixed tape histories that match patterns, such as '*' or '07-*'.",
@@ -74,7 +79,7 @@ internal static class Program
     {
         var root = new RootCommand("Runs scoutfs-archiver on simulated volumes, stores and clocks.")
         {
-            Seeds, Faults, Every, Level, Twice, FirstFailure, Fixed, TapeSeeds, Cases, Figures,
+            Seeds, Faults, Every, Level, Twice, FirstFailure, Fixed, TapeSeeds, PolicySeeds, Cases, Figures,
         };
         root.SetAction((parse, end) =>
             Console.IsErrorRedirected ? Task.Run(() => RunAsync(parse), end) : RestartAsync(args));
@@ -105,13 +110,13 @@ internal static class Program
 
         await RunTapeCasesAsync(results, TapeCases.List(parse.GetValue(Every)), parse.GetValue(Cases), level);
         await RunTapeCasesAsync(results, TapeFigures.List(Output), parse.GetValue(Figures), level);
-        var seeds = from option in new[] { Seeds, TapeSeeds }
+        var seeds = from option in new[] { Seeds, TapeSeeds, PolicySeeds }
                     from seed in ParseSeeds(parse.GetValue(option) ?? "")
-                    select (seed, option == TapeSeeds);
-        foreach (var (seed, hasTape) in seeds)
+                    select (seed, option);
+        foreach (var (seed, kind) in seeds)
         {
-            ulong hash = await RunSeedAsync(results, seed, hasTape, level);
-            if (parse.GetValue(Twice) && hash != await RunSeedAsync(results, seed, hasTape, level))
+            ulong hash = await RunSeedAsync(results, seed, kind, level);
+            if (parse.GetValue(Twice) && hash != await RunSeedAsync(results, seed, kind, level))
                 results.Fail("the run is not deterministic", $"{seed}", "Compare the two halves of --trace 3.");
             if (parse.GetValue(FirstFailure) && results.HasFailed)
                 break;
@@ -133,11 +138,13 @@ internal static class Program
         from seed in Enumerable.Sequence(ends[0], ends[^1], 1UL)
         select seed;
 
-    private static async Task<ulong> RunSeedAsync(Results results, ulong seed, bool hasTape, int level)
+    private static async Task<ulong> RunSeedAsync(Results results, ulong seed, Option<string> kind, int level)
     {
         var world = new World(seed, new EventTrace(Output, level));
-        Func<Task> run = hasTape ? new TapeRun(world).RunAsync : new SeededRun(world, seed).RunAsync;
-        await results.RunAsync($"{seed}", hasTape ? " (tape)" : "", world, run);
+        Func<Task> run = kind == TapeSeeds ? new TapeRun(world).RunAsync
+            : kind == PolicySeeds ? new PolicyRun(world).RunAsync
+            : new SeededRun(world, seed).RunAsync;
+        await results.RunAsync($"{seed}", kind == Seeds ? "" : $" ({kind.Name})", world, run);
         return world.Scheduler.Trace.Hash;
     }
 

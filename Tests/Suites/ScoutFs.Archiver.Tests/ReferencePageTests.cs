@@ -42,6 +42,18 @@ internal sealed partial class ReferencePageTests
         ("metrics.clientCa", "Absolute path of the CA certificates that a scraper's certificate must come from.", null),
         ("metrics.tokenFile", "Absolute path of a file with the bearer token that a scraper must send.", null),
         ("metrics.allowInsecure", "Allows any `metricsAddress` without TLS and authentication.", null),
+        ("alerts.mail.server", "SMTP server for [alerts](../how-to/set-up-alerts.md).", null),
+        ("alerts.mail.port", "Its port.", null),
+        ("alerts.mail.security", "How the connection is protected. The host must trust the certificate.", null),
+        ("alerts.mail.from", "Address of the sender.", null),
+        ("alerts.mail.to", "Addresses of the recipients.", null),
+        ("alerts.mail.user", "Account on the server.", null),
+        ("alerts.mail.passwordFile", "Absolute path of a private file with its password.", null),
+        ("alerts.webhook", "URL that gets each alert as JSON in a POST request.", null),
+        ("alerts.program", "Absolute path of a program that gets that JSON as its input.", null),
+        ("alerts.summaryHour", "Local hour of the daily summary.", null),
+        ("journal.keepDays", "A cleaning deletes older entries of the "
+            + "[journal](../how-to/account-for-space.md#find-out-who-recalled-it). 0: this node writes none.", null),
         ("status.overdueSeconds", "The archiver is unhealthy if a change is still unarchived this long after its "
             + "quiet time.", null),
         ("status.recallSeconds", "The archiver is unhealthy if an operation on any node has waited this long for a "

@@ -240,6 +240,17 @@ internal sealed class ViewTests
         S:         False     81          12          {No archiver runs.}
         """)]
     [TestCase(
+        "Archiver.JournalEntry",
+        """
+        Time = [datetime]'2026-01-02 03:04:05'; Event = 'recall'; User = 'ann'; Program = 'cat'; Bytes = 3GB
+        Path = '/film.mov'
+        """,
+        """
+        Time                Event  User Program    Size Path      Arguments
+        ----                -----  ---- -------    ---- ----      ---------
+        01/02/2026 03:04:05 recall ann  cat     3.00 GB /film.mov
+        """)]
+    [TestCase(
         "Tapes.TapeCartridge",
         "Store = 'vault'; Barcode = 'A00001L9'; State = 'full'; Location = 'slot 7'; WrittenBytes = 16TB",
         """

@@ -22,5 +22,6 @@ public sealed class NodeReportTests
         Assert.That(healthy.MetadataDiskId, Does.Match("^[0-9a-f]{8}-[0-9a-f]{16}$"));
         Assert.That(isolated.DataDiskId, Is.EqualTo(healthy.DataDiskId).And.Not.EqualTo(healthy.MetadataDiskId));
         Assert.That(isolated.Problems, Has.One.Contains("The disk was removed."));
+        Assert.That(isolated.ProblemCodes, Is.EqualTo(["mount-isolated"]));
     }
 }

@@ -24,13 +24,15 @@ public static class ArchiverRules
     [
         "Stores/ObjectKind.cs", "Stores/StoreKeys.cs", "Settings/", "Planning/", "Volumes/", "Files/VolumePaths.cs",
         "Verifying/SalvagedPaths.cs", "Archiving/ExclusionReview.cs", "Commands/InitCommand.cs",
-        "Commands/TapeListCommands.cs",
+        "Commands/TapeListCommands.cs", "Accounting/UsageReport.cs", "Health/PolicyCheck.cs",
+        "Commands/HistoryCommand.cs",
     ];
 
     // A type or member, and the files or folders that may use it.
     private static readonly Dictionary<string, string[]> Symbols = new()
     {
         ["IArchiveVolume.ReleaseAsync"] = ["Releasing/ReleaseGate.cs"],
+        ["IArchiveVolume.ChangeXattrsAsync"] = ["Accounting/DerivedXattrs.cs"],
         ["ClientVolume"] = ["Volumes/", "Sessions/ArchiverHost.cs"],
         ["ArchiveView.EraseAsync"] = ["Deleting/DeletionExecutor.cs"],
         ["ArchiveStore.EraseAsync"] = ["Deleting/DeletionExecutor.cs"],

@@ -33,9 +33,9 @@ public sealed class Layering(string root, ImmutableArray<ImmutableArray<string>>
         ["Primitives"], ["Age"], ["Stores"],
         ["Format"], ["TapeStores"], ["TapeMoving"], ["Settings"], ["Volumes"], ["StoreSets"],
         ["Catalogue"], ["Sharing"], ["Contents"],
-        ["Planning"], ["Ownership"], ["Retention"],
+        ["Planning"], ["Accounting"], ["Ownership"], ["Retention"],
         ["Deleting"], ["Replication"], ["Merging"], ["Recalling"], ["Verifying"], ["Releasing"], ["Archiving"],
-        ["Cleaning"], ["Rebuilding"], ["Files"], ["Health"], ["Service"],
+        ["Cleaning"], ["Rebuilding"], ["Files"], ["Health"], ["Alerting"], ["Service"],
         ["Sessions"], ["Explorer"], ["Hosting"], ["Commands"],
     ]);
 

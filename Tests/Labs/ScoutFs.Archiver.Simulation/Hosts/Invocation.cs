@@ -40,6 +40,8 @@ internal sealed class Invocation : ArchiverHost
 
     public override ProcessIdentity Process { get; }
 
+    public override string User => "administrator";
+
     public override SecretFiles Secrets => World.Site.Secrets;
 
     public override IScsiBus Scsi => new ScsiConnection(this, World.Tapes!);

@@ -64,6 +64,7 @@ internal sealed record Node(int Volume, int Mount)
             // A clone of a VM has the name of its original.
             Name = $"archiver-{Mount}",
             Overdue = TimeSpan.FromHours(1),
+            JournalKeep = TimeSpan.FromDays(2),
             Store = stores[0],
             MoreStores = stores[1..],
             Archive = new ArchiveSettings(TimeSpan.Zero, [], 2, ReadsBack)

@@ -5,7 +5,9 @@ using System.Linq;
 using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Cleaning;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Simulation.Models;
 using ScoutFs.Archiver.Simulation.Oracles;
 using ScoutFs.Archiver.Simulation.Scheduling;
@@ -22,8 +24,11 @@ internal sealed class VolumeConnection(Invocation command, string archive) : IAr
 
     private readonly SimVolume _volume = command.Volume;
     private ulong _rid = command.Volume.Rid;
+    private (VolumePolicy Policy, DateTimeOffset Expiry)? _policy;
 
     public ulong MountId => _rid + (ulong)command.Node.Mount;
+
+    public ulong Fsid => _volume.Fsid;
 
     public string MountPoint => Node.MountPoint;
 
@@ -40,8 +45,8 @@ internal sealed class VolumeConnection(Invocation command, string archive) : IAr
         return CallAsync(() => 0, end);
     }
 
-    public Task<NodeState> GetNodeAsync(CancellationToken end) =>
-        CallAsync(() => new NodeState(_volume.Disks, _volume.Problems), end);
+    public Task<NodeState> GetNodeAsync(CancellationToken end) => CallAsync(
+        () => new NodeState(_volume.Disks, [.. _volume.Problems.Select(text => new Problem("mount", text))]), end);
 
     public Task<IReadOnlyList<string>> ListNotesAsync(CancellationToken end) =>
         CollectAsync(() => Root.Notes.Where(note => note.Archive == archive).Select(note => note.Text), end);
@@ -89,6 +94,11 @@ internal sealed class VolumeConnection(Invocation command, string archive) : IAr
 
     public ValueTask<VolumeNames> GetNamesAsync(CancellationToken end) => new(VolumeNames.Exact);
 
+    public async Task<VolumePolicy> GetPolicyAsync(bool isFresh, CancellationToken end) =>
+        !isFresh && _policy is var (cached, expiry) && World.Scheduler.Now < expiry
+            ? cached
+            : (_policy = (await VolumePolicy.ReadAsync(this, end), World.Scheduler.Now.AddSeconds(10))).Value.Policy;
+
     public IAsyncEnumerable<ChangedInode> ListChangesAsync(ulong firstSeq, ulong lastSeq, CancellationToken end) =>
         StreamAsync(() => ListChanges(firstSeq, Math.Min(lastSeq, _volume.Seq - 1)), end);
 
@@ -123,6 +133,21 @@ internal sealed class VolumeConnection(Invocation command, string archive) : IAr
         },
         end);
 
+    public Task<Failures> ChangeXattrsAsync(IReadOnlyCollection<XattrChange> changes, CancellationToken end) =>
+        BatchAsync(
+            changes,
+            change => change.Ino,
+            (change, inode) => inode with
+            {
+                Derived = change.Value is null
+                    ? inode.Derived.Remove(change.Name)
+                    : inode.Derived.SetItem(change.Name, change.Value),
+            },
+            end);
+
+    public IAsyncEnumerable<Client.XattrTotal> ListTotalsAsync(CancellationToken end) =>
+        StreamAsync(_volume.ListTotals, end);
+
     public Task SetReleasedAsync(ulong ino, CopyRecord copy, bool isBorrowed, CancellationToken end) =>
         ChangeAsync(ino, inode => WithNote(inode, new FileTag { Copy = copy, IsBorrowed = isBorrowed }), end);
 
@@ -131,15 +156,20 @@ internal sealed class VolumeConnection(Invocation command, string archive) : IAr
 
     public Task RemoveXattrAsync(ulong ino, string attribute, CancellationToken end) => ChangeAsync(
         ino,
-        inode => inode with { Indexed = inode.Indexed.Remove(attribute), Xattrs = inode.Xattrs.Remove(attribute) },
+        inode => inode with
+        {
+            Indexed = inode.Indexed.Remove(attribute),
+            Xattrs = inode.Xattrs.Remove(attribute),
+            Derived = inode.Derived.Remove(attribute),
+        },
         end);
 
     public IAsyncEnumerable<IndexedFile> ListIndexAsync(int sizeClass, ulong lastUsed, CancellationToken end) =>
         StreamAsync(
             () => from inode in _volume.Committed.Values
-                  from name in inode.Indexed
+                  from name in inode.Indexed.Concat(inode.Derived.Keys)
                   let words = name.Split('.')
-                  where int.Parse(words[^2], CultureInfo.InvariantCulture) == sizeClass
+                  where words[2] == "indx" && int.Parse(words[^2], CultureInfo.InvariantCulture) == sizeClass
                   let used = ulong.Parse(words[^1], CultureInfo.InvariantCulture)
                   where used <= lastUsed
                   orderby used
@@ -283,6 +313,8 @@ internal sealed class VolumeConnection(Invocation command, string archive) : IAr
 
     public Task AddQuotaRuleAsync(string rule, CancellationToken end) => throw Refusal("The volume has no quotas.");
 
+    public Task RemoveQuotaRuleAsync(string rule, CancellationToken end) => throw Refusal("The volume has no quotas.");
+
     public Task RetainAsync(ulong ino, CancellationToken end) => throw Refusal("The volume has no retention.");
 
     public async IAsyncEnumerable<WaitingProgram> WatchWaitingAsync([EnumeratorCancellation] CancellationToken end)
@@ -371,6 +403,8 @@ internal sealed class VolumeConnection(Invocation command, string archive) : IAr
         return new(inode.State, [.. links], inode.Xattrs, Own(inode.Tag), note?.Copy, !inode.Indexed.IsEmpty)
         {
             KeptBlocks = note?.KeptBlocks ?? 0,
+            Derived = inode.Derived,
+            IsIndexedAsExcluded = inode.Indexed.Contains(ReleaseIndex.Excluded),
         };
     }
 

@@ -36,6 +36,10 @@ internal sealed record SimInode(InodeState State)
     /// <summary>The names of its "indx" xattrs.</summary>
     public ImmutableArray<string> Indexed { get; init; } = [];
 
+    /// <summary>The archiver's derived xattrs.</summary>
+    public ImmutableSortedDictionary<string, string> Derived { get; init; } =
+        ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
+
     /// <summary>Only on the root directory.</summary>
     public ImmutableArray<(string Archive, string Text)> Notes { get; init; } = [];
 

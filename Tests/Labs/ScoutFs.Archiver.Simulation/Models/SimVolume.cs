@@ -1,10 +1,12 @@
 using System;
 using System.Collections.Generic;
 using System.Collections.Immutable;
+using System.Globalization;
 using System.Linq;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Simulation.Scheduling;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Simulation.Models;
@@ -120,6 +122,11 @@ internal sealed class SimVolume
         ServedIno = inode.Ino;
     }
 
+    /// <summary>Changes all committed inodes as if they had always been so: the change feed does not list them.
+    /// </summary>
+    public void Rewrite(Func<SimInode, SimInode> change) =>
+        Inodes = Committed = Committed.ToImmutableSortedDictionary(one => one.Key, one => change(one.Value));
+
     public ulong Create(ulong directory, string name, uint mode, string? target = null)
     {
         // Three inode groups, so that archivers divide the files among themselves.
@@ -182,6 +189,17 @@ internal sealed class SimVolume
 
     public SimInode? Find(string path) => path.Split('/', StringSplitOptions.RemoveEmptyEntries)
         .Aggregate((SimInode?)Inodes[Root], (above, name) => above is null ? null : Find(above.Ino, name));
+
+    /// <summary>The sums of the committed "totl" xattrs.</summary>
+    public IEnumerable<Client.XattrTotal> ListTotals() =>
+        from inode in Committed.Values
+        from xattr in inode.Derived
+        let words = xattr.Key.Split('.')
+        where words[2] == "totl"
+        let numbers = Array.ConvertAll(words[^3..], ulong.Parse)
+        group long.Parse(xattr.Value, CultureInfo.InvariantCulture) by (numbers[0], numbers[1], numbers[2]) into same
+        orderby same.Key
+        select new Client.XattrTotal(new(same.Key.Item1, same.Key.Item2, same.Key.Item3), same.Sum(), same.Count());
 
     /// <summary>The paths from the root, without a leading slash.</summary>
     public IEnumerable<string> PathsOf(SimInode inode) => inode.Links.Select(link =>

@@ -126,8 +126,8 @@ internal sealed class ChangeArchiverTests
         Assert.That(archive.Volume.CountListed - listed, Is.EqualTo(10));
 
         // A glance and a description as changed, a glance as tagged, their directory, and one of the batch to know when
-        // all is durable.
-        Assert.That(archive.Volume.CountFound - found, Is.EqualTo(17));
+        // all is durable. Each of the two passes also reads the directory to count them.
+        Assert.That(archive.Volume.CountFound - found, Is.EqualTo(19));
     }
 
     [Test]

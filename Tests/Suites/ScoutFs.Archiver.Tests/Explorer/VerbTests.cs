@@ -329,6 +329,8 @@ internal sealed class VerbTests
 
         public FailureLedger Failures => test._archive.Contents.Store.Set.Failures;
 
+        public void BeginJournal(Actor actor) => test._archive.Contents.Store.Set.Journal.Actor = actor;
+
         public bool[] Check(byte[][] tickets) => [.. tickets.Select(ticket => ticket[^1] == 1)];
 
         public (uint Uid, uint Gid)[] Identify(Stream client) => [(test._uid, test._uid), (513, 513)];

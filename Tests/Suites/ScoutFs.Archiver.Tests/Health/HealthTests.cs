@@ -64,11 +64,11 @@ internal sealed class HealthTests
     public async Task Monitor_WithoutARecentCheck_IsUnhealthy()
     {
         var monitor = new HealthMonitor(_site.Volume, Disk, _settings, _site.Time);
-        Assert.That(monitor.Problem, Is.Not.Null);
+        Assert.That(monitor.Problems, Is.Not.Empty);
         await monitor.CheckAsync(None);
-        Assert.That(monitor.Problem, Is.Null);
+        Assert.That(monitor.Problems, Is.Empty);
         _site.Time.Advance(TimeSpan.FromMinutes(3));
-        Assert.That(monitor.Problem, Does.Contain("does not finish"));
+        Assert.That(monitor.Problems.Single().Message, Does.Contain("does not finish"));
     }
 
     [Test]
@@ -189,7 +189,7 @@ internal sealed class HealthTests
         var problems = status.ListProblems(_settings).ToList();
         var monitor = new HealthMonitor(_site.Volume, Disk, _settings, _site.Time);
         await monitor.CheckAsync(None);
-        Assert.That(monitor.Problem, Is.EqualTo(problems.FirstOrDefault()));
-        return problems;
+        Assert.That(monitor.Problems, Is.EqualTo(problems));
+        return problems.ConvertAll(problem => problem.Message);
     }
 }

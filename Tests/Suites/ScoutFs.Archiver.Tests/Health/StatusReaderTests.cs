@@ -36,7 +36,8 @@ internal sealed class StatusReaderTests
         var status = await ReadAsync(archive);
         Assert.That(status.Failed.Select(file => file.Path), Is.EqualTo(["/odd"]));
         Assert.That(status.Failed[0].Cause, Is.Not.Empty);
-        Assert.That(status.ListProblems(SettingsOf(archive)), Has.One.Contain("1 files could not be archived"));
+        Assert.That(
+            status.ListProblems(SettingsOf(archive)), Has.One.Property("Message").Contain("1 files could not be"));
 
         archive.Volume.Oversized = null;
         await RunOnceAsync(archive, "next");

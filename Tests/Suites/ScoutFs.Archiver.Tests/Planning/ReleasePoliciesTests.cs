@@ -1,4 +1,6 @@
 using System;
+using System.IO;
+using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Planning;
@@ -11,6 +13,8 @@ namespace ScoutFs.Archiver.Tests.Planning;
 /// <summary>Policies of directories decide about releases.</summary>
 internal sealed class ReleasePoliciesTests
 {
+    private static readonly InodeState File = new() { Ino = 2, Mode = 0x81a4, Uid = 7, Size = 100 };
+
     private static readonly ReleaseSettings Settings = new(0, 0, TimeSpan.FromHours(1), 100, false)
     {
         Policies =
@@ -30,8 +34,8 @@ internal sealed class ReleasePoliciesTests
     [TestCase("/f /p/f", ExpectedResult = "/p/ 2 a 1 100")]
     public string File_GetsTheNearestSettings_AndTheStrictestOfItsLinks(string paths)
     {
-        var found = Settings.ForPaths(paths.Split(' '), NameRules.Exact);
-        return $"{found.KeptBy} {found.Copies} {string.Concat(found.Stores)} {found.MinAge.Hours} {found.MinSize}";
+        var found = Settings.ForPaths(paths.Split(' '), File, NameRules.Exact);
+        return $"{KeeperOf(found)} {found.Copies} {string.Concat(found.Stores)} {found.MinAge.Hours} {found.MinSize}";
     }
 
     [TestCase("/team/f", ExpectedResult = "/team/")]
@@ -49,7 +53,7 @@ internal sealed class ReleasePoliciesTests
                 new("/a\uf03ab/") { IsReleased = false },
             ],
         };
-        return settings.ForPaths([path], VolumeNames.Of(null, null, isWindows: true).Shared).KeptBy;
+        return KeeperOf(settings.ForPaths([path], File, VolumeNames.Of(null, null, isWindows: true).Shared));
     }
 
     [Test]
@@ -75,4 +79,44 @@ internal sealed class ReleasePoliciesTests
         site.Release = site.Release with { EmergencyPercent = 0 };
         Assert.That(await site.ReleaseAsync(), Is.EqualTo(3));
     }
+
+    [TestCase("/a/f", ExpectedResult = "1")]
+    [TestCase("/a/f.mov", ExpectedResult = "2")]
+    [TestCase("/a/b/f.mov", ExpectedResult = "kept")]
+    [TestCase("/a/b/c/f", ExpectedResult = "")]
+    [TestCase("/a/f /a/f.mov", ExpectedResult = "2")]
+    [TestCase("/a/f /f", ExpectedResult = "")]
+    [TestCase("/own/f", ExpectedResult = "3")]
+    [TestCase("/tie/f", ExpectedResult = "kept")]
+    public string Rules_DeeperThenMoreSpecificThenSafer_Decide(string paths)
+    {
+        DirectoryPolicy[] rules =
+        [
+            Timed("/a/", 2) with { Patterns = ["*.mxf", "*.mov"] },
+            Timed("/a/", 1),
+            Timed("/a/", 9) with { LargerThan = 100 },
+            Timed("/a/", 9) with { SmallerThan = 100 },
+            new("/a/b/") { IsReleased = false },
+            new("/a/b/c/") { IsReleased = true },
+            Timed("/own/", 3) with { Owner = 7 },
+            Timed("/own/", 9) with { Owner = 8 },
+            new("/tie/") { IsReleased = false },
+            Timed("/tie/", 9),
+        ];
+        var found = (Settings with { Policies = rules }).ForPaths(paths.Split(' '), File, NameRules.Exact);
+        return found.WhyKept is null ? $"{found.ReleaseAfter?.Days}" : "kept";
+
+        static DirectoryPolicy Timed(string path, int days) =>
+            new(path) { IsReleased = true, ReleaseAfter = TimeSpan.FromDays(days) };
+    }
+
+    [TestCase("/s/f", ExpectedResult = true)]
+    [TestCase("/s/keep/f", ExpectedResult = false)]
+    [TestCase("/s/f /f", ExpectedResult = false)]
+    [TestCase("", ExpectedResult = false)]
+    public bool Exclusion_OfAFileWithLinks_NeedsARuleForEach(string paths) =>
+        new DirectoryPolicy[] { new("/s/") { IsCopied = false }, new("/s/keep/") { IsCopied = true } }
+            .FindExclusion(paths.Split(' ', StringSplitOptions.RemoveEmptyEntries), File, NameRules.Exact) is not null;
+
+    private static string? KeeperOf(ReleaseSettings settings) => settings.WhyKept?.Split(' ')[3];
 }

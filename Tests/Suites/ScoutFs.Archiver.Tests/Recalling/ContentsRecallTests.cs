@@ -98,7 +98,7 @@ internal sealed class ContentsRecallTests
     public async Task Readahead_OfASequentialReader_StaysAheadWithinTheFreeSpace(CancellationToken end)
     {
         var recall = new ContentsRecall(Volume, Contents) { Buffers = new BufferPool() };
-        var readahead = new RecallReadahead(recall, 1, (_, _) => { });
+        var readahead = new RecallReadahead(recall, 1, _ => { });
         readahead.Advance(Large, 0, Piece / 4096, end);
         await readahead.WaitAsync();
         Assert.That(Fetched, Is.Empty);

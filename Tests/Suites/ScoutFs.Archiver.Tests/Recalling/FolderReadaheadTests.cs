@@ -145,7 +145,7 @@ internal sealed class FolderReadaheadTests
         released?.Invoke();
         var recall = new ContentsRecall(_archive.Volume, _archive.Contents);
         var queue = new ReadaheadQueue(
-            recall.ForReadahead(), new RecallSettings(4, 4, [], []), (_, _) => { }, TimeProvider.System);
+            recall.ForReadahead(), new RecallSettings(4, 4, [], []), _ => { }, TimeProvider.System);
         var readahead = new FolderReadahead(
             _archive.Volume, queue, _archive.Release with { StartPercent = startPercent }, _archive.Time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(End);

@@ -1,5 +1,9 @@
 using System;
 using System.Collections.Generic;
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Linq;
+using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Volumes;
 
@@ -40,9 +44,24 @@ internal sealed record SimulatedInode
 
     public string[] Index { get; init; } = [];
 
+    public ImmutableDictionary<string, string> Derived { get; init; } = ImmutableDictionary<string, string>.Empty;
+
     public CopyRecord[] Released { get; init; } = [];
 
     public int CountBlocks => (Contents.Length + Block - 1) / Block;
+
+    public IEnumerable<IndexedFile> IndexEntries =>
+        from name in Index
+        let words = name.Split('.')
+        select new IndexedFile(
+            int.Parse(words[^2], CultureInfo.InvariantCulture),
+            ulong.Parse(words[^1], CultureInfo.InvariantCulture),
+            Ino);
+
+    public SimulatedInode With(XattrChange change) => this with
+    {
+        Derived = change.Value is null ? Derived.Remove(change.Name) : Derived.SetItem(change.Name, change.Value),
+    };
 
     public ReadOnlySpan<byte> BytesOf(int block) =>
         Contents.AsSpan(block * Block, Math.Min(Block, Contents.Length - (block * Block)));

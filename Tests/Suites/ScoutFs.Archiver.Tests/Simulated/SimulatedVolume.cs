@@ -1,13 +1,15 @@
 using System;
 using System.Collections.Concurrent;
 using System.Collections.Generic;
-using System.Globalization;
 using System.Linq;
 using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Client;
+using FileExtent = ScoutFs.Archiver.Volumes.FileExtent;
 using Inode = ScoutFs.Archiver.Tests.Simulated.SimulatedInode;
 
 namespace ScoutFs.Archiver.Tests.Simulated;
@@ -44,6 +46,8 @@ internal sealed class SimulatedVolume : IArchiveVolume
     public ulong MountId => _rid;
 
     public ulong OwnFsid { get; set; } = Fsid;
+
+    ulong IArchiveVolume.Fsid => OwnFsid;
 
     public string MountPoint => "/mnt";
 
@@ -415,10 +419,8 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     public Task<IReadOnlyDictionary<ulong, VolumeCallException>> SetTagsAsync(
         IReadOnlyCollection<TagChange> changes, CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyDictionary<ulong, VolumeCallException>>(Batch.Try(
-            changes,
-            change => change.Ino,
-            change => SetTag(change.Ino, change.Tag, change.Indexed, change.Unindexed)));
+        Task.FromResult<IReadOnlyDictionary<ulong, VolumeCallException>>(
+            Batch.Try(changes, one => one.Ino, one => SetTag(one.Ino, one.Tag, one.Indexed, one.Unindexed)));
 
     public async Task<IReadOnlyList<InodeDescription>> DescribeAsync(
         IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken)
@@ -443,7 +445,8 @@ internal sealed class SimulatedVolume : IArchiveVolume
                     : new Dictionary<string, byte[]>(),
                 await FindTagAsync(ino, cancellationToken),
                 await FindReleasedAsync(ino, inode.DataVersion, cancellationToken),
-                stored.Index.Length > 0));
+                stored.Index.Length > 0)
+            { Derived = stored.Derived, IsIndexedAsExcluded = stored.Index.Contains(ReleaseIndex.Excluded) });
         }
 
         AfterDescription?.Invoke();
@@ -488,36 +491,35 @@ internal sealed class SimulatedVolume : IArchiveVolume
         return Task.CompletedTask;
     }
 
-    public async IAsyncEnumerable<IndexedFile> ListIndexAsync(
-        int sizeClass, ulong lastUsed, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public IAsyncEnumerable<IndexedFile> ListIndexAsync(int sizeClass, ulong lastUsed, CancellationToken end)
     {
-        List<IndexedFile> found;
         lock (_mutex)
         {
-            found = [.. from inode in _inodes.Values
-                        from name in inode.Index
-                        let words = name.Split('.')
-                        let file = new IndexedFile(
-                            int.Parse(words[^2], CultureInfo.InvariantCulture),
-                            ulong.Parse(words[^1], CultureInfo.InvariantCulture),
-                            inode.Ino)
-                        where file.SizeClass == sizeClass && file.Used <= lastUsed
-                        orderby file.Used, file.Ino
-                        select file];
+            return _inodes.Values.SelectMany(inode => inode.IndexEntries)
+                .Where(file => file.SizeClass == sizeClass && file.Used <= lastUsed)
+                .OrderBy(file => (file.Used, file.Ino)).ToList().ToAsyncEnumerable();
         }
-
-        foreach (var file in found)
-            yield return file;
-        await Task.CompletedTask;
     }
+
+    public Task<IReadOnlyDictionary<ulong, VolumeCallException>> ChangeXattrsAsync(
+        IReadOnlyCollection<XattrChange> changes, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyDictionary<ulong, VolumeCallException>>(Batch.Try(changes, one => one.Ino, change =>
+        {
+            lock (_mutex)
+                _inodes[change.Ino] = Touch(Get(change.Ino).With(change));
+        }));
+
+    // The simulator's volume has totals and a policy.
+    public IAsyncEnumerable<XattrTotal> ListTotalsAsync(CancellationToken end) => AsyncEnumerable.Empty<XattrTotal>();
+
+    public Task<VolumePolicy> GetPolicyAsync(bool isFresh, CancellationToken _) => Task.FromResult(new VolumePolicy());
 
     public IAsyncEnumerable<ulong> ListExcludedAsync(CancellationToken cancellationToken) =>
         ListIndexAsync(ReleaseIndex.FirstClass, ulong.MaxValue, cancellationToken)
             .Where(file => file.Used == ReleaseIndex.Never)
             .Select(file => file.Ino);
 
-    public Task<IReadOnlyDictionary<string, byte[]>> ListXattrsAsync(
-        InodeState inode, CancellationToken cancellationToken) =>
+    public Task<IReadOnlyDictionary<string, byte[]>> ListXattrsAsync(InodeState inode, CancellationToken end) =>
         Task.FromResult<IReadOnlyDictionary<string, byte[]>>(new Dictionary<string, byte[]>());
 
     public Task SetXattrAsync(ulong ino, string name, byte[] value, CancellationToken cancellationToken)
@@ -714,11 +716,9 @@ internal sealed class SimulatedVolume : IArchiveVolume
     public Task<IReadOnlyList<string>> ListQuotaRulesAsync(CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<string>>([.. QuotaRules]);
 
-    public Task AddQuotaRuleAsync(string rule, CancellationToken cancellationToken)
-    {
-        QuotaRules.Add(rule);
-        return Task.CompletedTask;
-    }
+    public Task AddQuotaRuleAsync(string rule, CancellationToken end) => Task.Run(() => QuotaRules.Add(rule), end);
+
+    public Task RemoveQuotaRuleAsync(string rule, CancellationToken end) => Task.FromResult(QuotaRules.Remove(rule));
 
     public Task RetainAsync(ulong ino, CancellationToken cancellationToken) => throw new NotSupportedException();
 
@@ -766,8 +766,8 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     public SimulatedDemands Demands { get; } = new();
 
-    public Task<IReadOnlyList<Client.SpaceDemand>> PollSpaceDemandsAsync(
-        Client.SpaceOutlook outlook, ulong lastId, ulong recallBytes, CancellationToken cancellationToken) =>
+    public Task<IReadOnlyList<SpaceDemand>> PollSpaceDemandsAsync(
+        SpaceOutlook outlook, ulong lastId, ulong recallBytes, CancellationToken cancellationToken) =>
         Demands.PollAsync(outlook, lastId, cancellationToken);
 
     public Task FailWaitingAsync(ulong ino, int errno, CancellationToken cancellationToken)

@@ -55,7 +55,7 @@ public sealed class DamageLedgerTests
     public async Task Status_WhileTheNodeHasAProblem_IsUnhealthy()
     {
         var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
-        site.Volume.Node = site.Volume.Node with { Problems = ["A metadata block is corrupt."] };
+        site.Volume.Node = site.Volume.Node with { Problems = [new("metadata-corrupt", "A block is corrupt.")] };
         Assert.That(await site.CommandAsync("status"), Is.EqualTo(1));
     }
 }

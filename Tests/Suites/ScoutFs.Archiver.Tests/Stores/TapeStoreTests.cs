@@ -123,7 +123,8 @@ internal sealed class TapeStoreTests
 
         await _store.RequestRestoreAsync(Key, default);
 
-        Assert.That((await _store.ReadMediaHealthAsync(default))!.Problems, Has.One.Contain("No tape mover"));
+        Assert.That((await _store.ReadMediaHealthAsync(default))!.Problems.Single().Message,
+            Does.Contain("No tape mover"));
     }
 
     [TestCase("../etc/passwd")]

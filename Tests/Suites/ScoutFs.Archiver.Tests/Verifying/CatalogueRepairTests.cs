@@ -451,7 +451,7 @@ internal sealed class CatalogueRepairTests
     {
         var epoch = await VolumeEpoch.FindAsync(_site.Volume, Disk, None);
         var status = await new StatusReader(_site.Volume, Disk, _site.Time).ReadAsync(epoch, _site.Release, None);
-        return status.ListProblems(_site.MoverSettings);
+        return status.ListProblems(_site.MoverSettings).Select(problem => problem.Message);
     }
 
     private async Task<List<string>> ListDoubtsAsync()

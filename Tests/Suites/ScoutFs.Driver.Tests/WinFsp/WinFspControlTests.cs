@@ -214,6 +214,21 @@ internal sealed class WinFspControlTests : WinFspFixture
         await CloseAsync(file);
     }
 
+    [TestCase(0, "S-1-22-1-1000")]
+    [TestCase(1, "S-1-22-2-1000")]
+    public async Task MapId_Always_GivesTheSidThatIsShown(byte isGroup, string text)
+    {
+        _ = await MakeFileAsync("f", Random(1));
+        var file = await OpenAsync(@"\f", AccessRights.ReadData);
+        uint code = CodeOf(ControlFunction.MapId);
+        byte[] input = [.. BitConverter.GetBytes(1000), isGroup, 0, 0, 0];
+        var (_, answer) = await Windows.Controls.ControlAsync(file, code, input, 100, None);
+        Assert.That(answer[ByteCount..], Is.EqualTo(Sid.Parse(text)));
+        var cut = await Windows.Controls.ControlAsync(file, code, input, ByteCount, None);
+        Assert.That(cut.Status, Is.EqualTo(NtStatus.BufferTooSmall));
+        await CloseAsync(file);
+    }
+
     private async Task<byte[]> CallAsync(OpenFile file, ControlFunction function, ulong[] input)
     {
         var (status, answer) = await CallWindowsAsync(file, function, input);

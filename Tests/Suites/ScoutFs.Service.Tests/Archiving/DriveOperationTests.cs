@@ -52,6 +52,6 @@ internal sealed class DriveOperationTests
         Assert.That(drive.Files.WriteAt("/1499", 0, "x") | drive.Files.Write("/new", "x"), Is.Zero);
         while (!(await drive.Service.Client.GetStatusAsync(end)).ToString().Contains("Among them: /"))
             await Task.Delay(100, end);
-        Assert.That(drive.Service.Node.Problems, Has.One.Contains("is corrupt"));
+        Assert.That(drive.Service.Node.Problems.Select(problem => problem.Message), Has.One.Contains("is corrupt"));
     }
 }

@@ -1,0 +1,48 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Files;
+
+/// <summary>Says for each file what a change of the volume's rules would do to it. It changes nothing.</summary>
+internal sealed class PolicyPreview(
+    IArchiveVolume volume, ReleaseSettings release, VolumePolicy before, VolumePolicy after, TimeProvider time)
+    : IFileOperation
+{
+    /// <inheritdoc/>
+    public async Task RunAsync(
+        IReadOnlyList<InodeDescription> inodes, Action<ulong, FileResult> finish, CancellationToken cancellationToken)
+    {
+        var names = (await volume.GetNamesAsync(cancellationToken)).Shared;
+        var above = await Ancestors.FindAsync(volume, inodes, cancellationToken);
+        foreach (var file in inodes.Where(one => one.Inode.IsFile))
+        {
+            var paths = above.PathsOf(file).ToList();
+            string fate = Describe(after, file, paths, names);
+            finish(file.Inode.Ino, fate == Describe(before, file, paths, names)
+                ? FileResult.Unchanged
+                : new FileResult(FileOutcome.Done, fate) { IsShown = true });
+        }
+    }
+
+    private string Describe(VolumePolicy policy, InodeDescription file, List<string> paths, NameRules names)
+    {
+        if (policy.Rules.FindExclusion(paths, file.Inode, names) is not null)
+            return "It would get no further copy, and would not be released.";
+        var settings = release.With(policy).ForPaths(paths, file.Inode, names);
+        if (settings.WhyKept is not null)
+            return $"It would be copied, and not be released{(file.Inode.OfflineBlocks > 0 ? " again" : "")}.";
+        if (settings.ReleaseAfter is not { } age)
+            return "It would be copied, and released when the volume is full.";
+        var now = time.GetUtcNow();
+        long used = FilePlan.LastUse(file.Inode, file.Tag?.Used ?? file.Inode.Mtime.Seconds, now);
+        return !file.HasReleasableData ? $"It would be released {age.TotalHours:0.#} hours after its next use."
+            : used <= (now - age).ToUnixTimeSeconds() ? "It would be copied, and released now unless it is pinned."
+            : $"It would be copied, and released {age.TotalHours:0.#} hours after its last use.";
+    }
+}

@@ -1,0 +1,65 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Health;
+
+/// <summary>Finds rules that have lost their effect.</summary>
+internal static class PolicyCheck
+{
+    /// <summary>The problems of the volume's rules, and of the configured policies that keep files online.</summary>
+    public static async Task<IReadOnlyList<Problem>> ListProblemsAsync(
+        IArchiveVolume volume, ReleaseSettings release, CancellationToken cancellationToken)
+    {
+        var policy = await volume.GetPolicyAsync(isFresh: true, cancellationToken);
+        List<Problem> problems = policy.Fault is null ? [] : [new("rule-unknown", policy.Fault)];
+        foreach (var rule in policy.Rules.Concat(release.Policies.Where(one => one.IsReleased == false)))
+        {
+            if (await HasFolderAsync(volume, rule.Path, cancellationToken))
+                continue;
+            string message = rule.Name is null
+                ? $"The policy that keeps {rule.Path} online has no effect, because there is no such directory. "
+                    + "Correct \"policies\" in the configuration, or create the directory."
+                : $"The rule {rule.Name} has no effect, because there is no directory {rule.Path}. Set it again with "
+                    + "\"scoutfs-archiver policy set\", or remove it.";
+            problems.Add(new Problem("rule-folder-missing", message, rule.Name ?? rule.Path));
+        }
+
+        return problems;
+    }
+
+    /// <summary>Whether the volume has the directory of a rule, by the name rules that all archivers share.</summary>
+    public static async Task<bool> HasFolderAsync(IArchiveVolume volume, string path, CancellationToken end)
+    {
+        var rules = (await volume.GetNamesAsync(end)).Shared;
+        ulong ino = InodeState.RootIno;
+        foreach (string name in path.Split('/', StringSplitOptions.RemoveEmptyEntries))
+        {
+            ulong parent = ino;
+            ino = await Attempt.OrDefaultAsync(() => FindAsync(parent, name), VolumeCallException.IsOfInode);
+            if (ino == 0)
+                return false;
+        }
+
+        return true;
+
+        async Task<ulong> FindAsync(ulong parent, string name)
+        {
+            ulong found = await volume.FindEntryAsync(parent, name, end);
+            if (await volume.PeekAsync(found == 0 ? [] : [found], end) is [{ Inode.IsDirectory: true } directory]
+                && directory.Links.Any(link => IsSame(RecordText.Decode(link.Name))))
+                return found;
+            return rules == NameRules.Exact ? 0 : (await volume.ListDirectoryAsync(parent, end)
+                .FirstOrDefaultAsync(entry => entry.IsDirectory && IsSame(entry.Name), end)).Ino;
+
+            bool IsSame(string stored) => rules.StartsWith(stored + "/", name + "/");
+        }
+    }
+}
