@@ -267,13 +267,22 @@ internal sealed class CopyCheck
         {
             var from = _contents.ForStore(_limit is null ? store : new ThrottledStore(Stores, store, _limit, false));
             var notes = _notes.GetOrAdd(store, one => new(one, Stores.Time));
+
+            // Otherwise each of the first concurrent checks would look for evidence that cannot exist.
+            if (needsProof && store.Evidence is { LacksVersions: null })
+                _ = await FindStoreFaultAsync(store, end);
             return (needsProof ? await ObjectCheck.TryReadAsync(store, from, copy, notes, end) : null)
                 ?? await ObjectCheck.BeginAsync(store, from, copy, notes, readsEvidence: !isQuick, end);
         }
     }
 
     private Task<string?> FindStoreFaultAsync(ArchiveStore store, CancellationToken cancellationToken) =>
-        _storeFaults.GetOrAdd(store, one => new(one.FindRecoveryFaultAsync)).GetAsync(cancellationToken);
+        _storeFaults.GetOrAdd(store, one => new(async end =>
+        {
+            var found = await one.AssessStoreAsync(end);
+            one.Evidence?.LacksVersions ??= found.Version is null;
+            return found.Fault;
+        })).GetAsync(cancellationToken);
 
     private async Task<CopyFinding> RestoreAsync(ArchiveStore store, CopyRecord copy, CancellationToken end)
     {

@@ -57,7 +57,7 @@ internal sealed class CopyEvidence(IObjectStore store, string location, TimeProv
     private volatile bool _readsAssess;
 
     /// <summary>The last object that was assessed has no version, so each release reads its copy.</summary>
-    public bool LacksVersions { get; set; }
+    public bool? LacksVersions { get; set; }
 
     /// <summary>So much is unsaved that a caller who may wait should call <see cref="SaveAsync"/>.</summary>
     public bool IsDue

@@ -37,6 +37,15 @@ internal sealed class CopyEvidenceTests(bool hasContainers)
     }
 
     [Test]
+    public async Task Release_FromAStoreWithoutVersions_LooksForNoEvidenceOfSingleCopies()
+    {
+        int lookups = 0;
+        (Bucket.HidesVersions, Bucket.Opening) = (true, key => lookups += ObjectKind.Verified.Has(key) ? 1 : 0);
+        Assert.That(await _site.ReleaseAsync(), Is.EqualTo(3));
+        Assert.That(lookups, Is.EqualTo(hasContainers ? 1 : 0));
+    }
+
+    [Test]
     public async Task Release_WithOldEvidence_DownloadsEachByteOnce()
     {
         for (ulong ino = 13; ino < 113; ino++)

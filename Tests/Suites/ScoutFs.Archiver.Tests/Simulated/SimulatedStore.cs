@@ -44,6 +44,8 @@ internal sealed class SimulatedStore : IObjectStore
 
     public bool IsChecksummed { get; set; }
 
+    public bool HidesVersions { get; set; }
+
     /// <summary>Decides by its key whether a lifecycle rule will delete an object.</summary>
     public Func<string, bool> Expires { get; set; } = _ => false;
 
@@ -122,7 +124,7 @@ internal sealed class SimulatedStore : IObjectStore
             if ((_objects.GetValueOrDefault(key) ?? (key == StoreMark.Key ? [] : null)) is not { } bytes)
                 return Task.FromResult<Assessment?>(null);
             string? fault = Expires(key) ? BucketRule.DescribeExpiry("old", key) : null;
-            string version = _versions.GetValue(bytes, _ => $"{Guid.NewGuid():n}");
+            string? version = HidesVersions ? null : _versions.GetValue(bytes, _ => $"{Guid.NewGuid():n}");
             return Task.FromResult<Assessment?>(new(bytes.Length, version, fault)
             {
                 IsCold = IsTiered && StoreKeys.IsOfContents(key),
