@@ -16,6 +16,8 @@ public sealed class ArchiveRule
         Owner = row["owner"].Text;
         Copy = row["copy"].IsThere ? (row["copy"].IsTrue ? "yes" : "no") : "";
         Release = row["release"].Text;
+        Store = [.. row["stores"].Items.Select(store => store.Text)];
+        KeepDays = row["keep_days"].IsThere ? row["keep_days"].Number : null;
     }
 
     /// <summary>Its name.</summary>
@@ -41,4 +43,10 @@ public sealed class ArchiveRule
 
     /// <summary>never, when-full or an age; empty if it does not say.</summary>
     public string Release { get; }
+
+    /// <summary>The stores that get copies, or all; none if it does not say.</summary>
+    public string[] Store { get; }
+
+    /// <summary>For how many days deleted and overwritten files are kept.</summary>
+    public ulong? KeepDays { get; }
 }

@@ -43,6 +43,14 @@ public sealed class SetArchiveRuleCommand : ArchiveRuleCmdlet
     [ValidateSet("yes", "no")]
     public string? Copy { get; set; }
 
+    /// <summary>The stores that get copies, or all.</summary>
+    [Parameter(HelpMessage = "The stores that get copies, or all. The first store gets all files.")]
+    public string[]? Store { get; set; }
+
+    /// <summary>For how long deleted and overwritten files are kept, such as 90d or 10y.</summary>
+    [Parameter(HelpMessage = "For how long deleted and overwritten files are kept, such as 90d or 10y.")]
+    public string? Keep { get; set; }
+
     /// <inheritdoc/>
     protected override void Run()
     {
@@ -52,7 +60,8 @@ public sealed class SetArchiveRuleCommand : ArchiveRuleCmdlet
             .. Option("--larger-than", LargerThan?.ToString(CultureInfo.InvariantCulture)),
             .. Option("--smaller-than", SmallerThan?.ToString(CultureInfo.InvariantCulture)),
             .. Option("--owner", Owner), .. Option("--release", Release?.ToLowerInvariant()),
-            .. Option("--copy", Copy?.ToLowerInvariant()),
+            .. Option("--copy", Copy?.ToLowerInvariant()), .. Option("--keep", Keep?.ToLowerInvariant()),
+            .. Option("--stores", Store is null ? null : string.Join(",", Store)),
         ];
         Change("set", "Set the rule", arguments);
     }

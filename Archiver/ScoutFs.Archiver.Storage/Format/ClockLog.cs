@@ -30,9 +30,13 @@ internal sealed class ClockLog(IReadOnlyList<ClockLog.Entry> entries)
     public IReadOnlyList<Entry> Entries { get; } = entries;
 
     /// <summary>Reads the log of a volume. Lines that cannot be read are left out.</summary>
-    public static async Task<ClockLog> ReadAsync(IObjectStore store, ulong fsid, CancellationToken cancellationToken)
+    public static Task<ClockLog> ReadAsync(IObjectStore store, ulong fsid, CancellationToken cancellationToken) =>
+        ReadAsync(store, ArchiveKeys.Clock(fsid), cancellationToken);
+
+    /// <summary>The same for the log at a key.</summary>
+    public static async Task<ClockLog> ReadAsync(IObjectStore store, string key, CancellationToken cancellationToken)
     {
-        string text = await store.ReadTextAsync(ArchiveKeys.Clock(fsid), cancellationToken) ?? "";
+        string text = await store.ReadTextAsync(key, cancellationToken) ?? "";
         var entries = new List<Entry>();
         foreach (string[] words in text.Split('\n').SkipLast(1).Select(line => line.Split(' ')))
         {
@@ -50,9 +54,7 @@ internal sealed class ClockLog(IReadOnlyList<ClockLog.Entry> entries)
         IObjectStore store, ulong fsid, Entry entry, TimeSpan keep, CancellationToken cancellationToken)
     {
         var log = await ReadAsync(store, fsid, cancellationToken);
-        long step = log.Entries is [.., var last] ? entry.Time - last.Time : long.MaxValue;
-        if (entry.IsCleaning || step < -ToleranceSeconds || step >= IntervalSeconds(keep))
-            await log.With(entry, keep).WriteAsync(store, fsid, cancellationToken);
+        await log.AppendAsync(store, ArchiveKeys.Clock(fsid), entry, keep, cancellationToken);
         return log.FindJump(entry.Time, keep);
     }
 
@@ -61,6 +63,15 @@ internal sealed class ClockLog(IReadOnlyList<ClockLog.Entry> entries)
         .FromUnixTimeSeconds(Math.Clamp(
             seconds, DateTimeOffset.MinValue.ToUnixTimeSeconds(), DateTimeOffset.MaxValue.ToUnixTimeSeconds()))
         .ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+
+    /// <summary>Writes this log with one more entry, under the same condition.</summary>
+    public Task AppendAsync(IObjectStore store, string key, Entry entry, TimeSpan keep, CancellationToken end)
+    {
+        long step = Entries is [.., var last] ? entry.Time - last.Time : long.MaxValue;
+        return entry.IsCleaning || step < -ToleranceSeconds || step >= IntervalSeconds(keep)
+            ? With(entry, keep).WriteAsync(store, key, end)
+            : Task.CompletedTask;
+    }
 
     /// <summary>A warning if the step from the last entry to a time is not plausible.</summary>
     public string? FindJump(long time, TimeSpan keep) =>
@@ -120,8 +131,8 @@ internal sealed class ClockLog(IReadOnlyList<ClockLog.Entry> entries)
     private static long IntervalSeconds(TimeSpan keep) =>
         Math.Max(HourSeconds, (long)keep.TotalSeconds * 2 / MaxEntries);
 
-    private Task WriteAsync(IObjectStore store, ulong fsid, CancellationToken cancellation) => store.WriteTextAsync(
-        ArchiveKeys.Clock(fsid),
+    private Task WriteAsync(IObjectStore store, string key, CancellationToken cancellation) => store.WriteTextAsync(
+        key,
         string.Concat(Entries.Select(entry =>
             $"{entry.Time} {entry.Seq}{(entry.IsCleaning ? " " + CleanWord : "")}\n")),
         cancellation);

@@ -12,6 +12,9 @@ internal static class DerivedNames
     /// <summary>The major number of the index of files that a rule releases at some time.</summary>
     public const int DueClass = ReleaseIndex.LastClass + 1;
 
+    /// <summary>Returns a file to the change feed because its record has an outdated <see cref="Placement"/>.</summary>
+    public const string Misplaced = RootNotes.Prefix + "misplaced";
+
     private const string TotalPrefix = "scoutfs.hide.totl.archiver.";
     private const string DuePrefix = "scoutfs.hide.indx.archiver-due.";
     private const string MarkPrefix = RootNotes.Prefix + "folder.";
@@ -35,7 +38,7 @@ internal static class DerivedNames
     public static bool IsMark(string name) => name.StartsWith(MarkPrefix, StringComparison.Ordinal);
 
     /// <summary>Whether an xattr is any of these.</summary>
-    public static bool Includes(string name) => IsMark(name)
+    public static bool Includes(string name) => IsMark(name) || name == Misplaced
         || name.StartsWith(TotalPrefix, StringComparison.Ordinal)
         || name.StartsWith(DuePrefix, StringComparison.Ordinal);
 }

@@ -36,6 +36,9 @@ internal sealed record FileTag
     /// <summary>Digest of the file's latest catalogue record.</summary>
     public string Record { get; init; } = "";
 
+    /// <summary>The placement in that record.</summary>
+    public Placement? Placement { get; init; }
+
     /// <summary>When it was last known to be written, read or recalled, in seconds since 1970.</summary>
     public long Used { get; init; }
 

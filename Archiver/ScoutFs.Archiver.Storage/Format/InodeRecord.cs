@@ -66,6 +66,9 @@ internal sealed record InodeRecord
     /// <summary>The copy of its data; null if it is empty or not a regular file.</summary>
     public CopyRecord? Copy { get; init; }
 
+    /// <summary>From format 6: the stores and the retention of a regular file; null: the archive's.</summary>
+    public Placement? Placement { get; init; }
+
     /// <summary>Only for inode number 0: why records from before this one may be lost. The current state of every
     /// inode was recorded again.</summary>
     public string? Loss { get; init; }

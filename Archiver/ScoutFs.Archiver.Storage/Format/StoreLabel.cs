@@ -20,6 +20,9 @@ internal sealed record StoreLabel(string Name, string Stores)
     /// <summary>The name of a store that has left the archive. No configuration can have it.</summary>
     public const string Removed = "(removed)";
 
+    /// <summary>Whether it is that of the first store.</summary>
+    public bool IsFirst => Stores.AsSpan(0, (Stores + " ").IndexOf(' ', StringComparison.Ordinal)).SequenceEqual(Name);
+
     /// <summary>The label that a configuration implies.</summary>
     public static StoreLabel Of(string name, IReadOnlyList<string> names) =>
         new(name, string.Join(' ', names.Skip(1).Order(StringComparer.Ordinal).Prepend(names[0])));

@@ -30,4 +30,13 @@ internal enum TotalKind
 
     /// <summary>Released files.</summary>
     Released = 7014,
+
+    /// <summary>The online files that a rule places in some stores.</summary>
+    PlacedOnline = 7022,
+
+    /// <summary>The same of the partly recalled files.</summary>
+    PlacedPartial = 7023,
+
+    /// <summary>The same of the released files.</summary>
+    PlacedReleased = 7024,
 }

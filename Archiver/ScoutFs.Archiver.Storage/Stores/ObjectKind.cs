@@ -12,7 +12,7 @@ internal sealed class ObjectKind
     /// <summary>The rows that other code names.</summary>
     public static readonly ObjectKind Label, Volume, Reserve, SetupProbe, Rotated, Data, Map, Manifest, Index, Forward,
         Part, Receipt, Damaged, Unverified, Verified, Heir, Rebuilt, Announced, Problem, Restore, Deleted, Abandoned,
-        Journal;
+        Journal, RuleClock;
 
     private const string AnyVolume = "*/";
 
@@ -59,6 +59,7 @@ internal sealed class ObjectKind
         Announced = new("*/announced", Role.Bookkeeping, Rewrite.Rotating, OnTape.Checkpoint),
         new("*/claims/", Role.Bookkeeping, Rewrite.Seldom, OnTape.Checkpoint),
         new("*/clock", Role.Bookkeeping, Rewrite.Rotating, OnTape.Checkpoint),
+        RuleClock = new("*/clocks/", Role.Bookkeeping, Rewrite.Rotating, OnTape.Checkpoint),
         new("*/movers/", Role.Bookkeeping, Rewrite.Rotating, OnTape.Checkpoint),
         new("*/policy", Role.Bookkeeping, Rewrite.Rotating, OnTape.Checkpoint),
         Problem = new("*/problems/", Role.Bookkeeping, Rewrite.Rotating, OnTape.Checkpoint),

@@ -43,6 +43,9 @@ internal sealed record StoreMark
     /// <summary>The first format in which containers are merged.</summary>
     public const int MergeFormat = 5;
 
+    /// <summary>The format from the first rule about stores or retention on, and the latest one.</summary>
+    public const int PlacementFormat = 6;
+
     /// <summary>Version of the archive's format.</summary>
     [JsonPropertyName("format")]
     public required int Format { get; init; }
@@ -92,11 +95,11 @@ internal sealed record StoreMark
             await using var stream = await store.OpenAsync(Key, 0, null, cancellationToken);
             var mark = await JsonSerializer.DeserializeAsync(
                 stream, StoreMarkJson.Default.StoreMark, cancellationToken);
-            return mark is { Format: (>= 1 and <= CurrentFormat) or EncryptedFormat } or { IsOfTapeCache: true }
+            return mark is { Format: (>= 1 and <= PlacementFormat) or EncryptedFormat } or { IsOfTapeCache: true }
                 ? mark
                 : throw new StoreException(
                     $"The archive {store.Name} has format {mark?.Format}, but this version supports formats 1 to "
-                    + $"{CurrentFormat}. Upgrade scoutfs-archiver.");
+                    + $"{PlacementFormat}. Upgrade scoutfs-archiver.");
         }
         catch (StoreException exception) when (exception.IsMissing)
         {
@@ -129,6 +132,10 @@ internal sealed record StoreMark
     public static async Task<bool> HasIndexAsync(IObjectStore store, CancellationToken cancellationToken) =>
         await ReadFormatAsync(store, cancellationToken) >= IndexFormat;
 
+    /// <summary>Whether further stores may lack copies by design.</summary>
+    public static async Task<bool> HasPlacementAsync(IObjectStore store, CancellationToken cancellationToken) =>
+        await ReadFormatAsync(store, cancellationToken) >= PlacementFormat;
+
     /// <summary>The format in which to read and write the catalogue.</summary>
     /// <remarks>The loss of the mark must not switch the proof off.</remarks>
     public static async Task<int> ReadFormatAsync(IObjectStore store, CancellationToken cancellationToken) =>
@@ -138,7 +145,7 @@ internal sealed record StoreMark
     public static bool IsUpgrade(ReadOnlySpan<byte> before, ReadOnlySpan<byte> after)
     {
         return Parse(before) is { } old && Parse(after) is { } now && now.Id == old.Id && now.Format > old.Format
-            && (now.Format <= CurrentFormat || (old.IsOfTapeCache && now.IsOfTapeCache));
+            && (now.Format <= PlacementFormat || (old.IsOfTapeCache && now.IsOfTapeCache));
 
         static StoreMark? Parse(ReadOnlySpan<byte> json) =>
             StoreCalls.TryParse(Encoding.UTF8.GetString(json), StoreMarkJson.Default.StoreMark);

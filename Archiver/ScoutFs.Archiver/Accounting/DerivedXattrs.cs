@@ -28,17 +28,17 @@ internal sealed class DerivedXattrs
     private readonly NameRules _names;
     private readonly Ancestors _above;
 
-    // The rules that decide when a file is due; none if no file ever is.
-    private readonly ReleaseSettings _timing;
+    // The rules that decide when a file is due, if any file ever is, and those that place files.
+    private readonly ReleaseSettings _relevant;
     private readonly HashSet<ulong> _marked = [];
     private readonly List<XattrChange> _changes = [];
 
     private DerivedXattrs(VolumePolicy policy, NameRules names, Ancestors above)
     {
         (_policy, _names, _above) = (policy, names, above);
-        _timing = NoSettings with
+        _relevant = NoSettings with
         {
-            Policies = [.. policy.Rules.Where(rule => rule.IsReleased is not null && policy.HasTimedRules)],
+            Policies = [.. policy.Rules.Where(one => one.IsPlacing || (one.IsReleased is { } && policy.HasTimedRules))],
         };
     }
 
@@ -151,7 +151,7 @@ internal sealed class DerivedXattrs
         string place = level <= _policy.FolderDepth ? $"level {level}" : $"in {FolderOf(directory.Links[0])}";
 
         // A rule for a folder further down depends on the names so far.
-        var rules = from rule in _timing.Policies
+        var rules = from rule in _relevant.Policies
                     let isInside = _names.StartsWith(path + "/", rule.Path)
                     where isInside || _names.StartsWith(rule.Path, path + "/")
                     select $"\n{VolumePolicy.TextOf(rule)}{(isInside ? "" : path)}";
@@ -170,10 +170,15 @@ internal sealed class DerivedXattrs
     {
         var (inode, state) = (file.Inode, UsageStates.Of(file));
         string size = inode.Size.ToString(CultureInfo.InvariantCulture);
+        ulong folder = file.Links.Min(FolderOf);
         var wanted = new Dictionary<string, string>(StringComparer.Ordinal)
         {
-            [DerivedNames.Total(state, file.Links.Min(FolderOf), inode.Uid)] = size,
+            [DerivedNames.Total(state, folder, inode.Uid)] = size,
         };
+        if (!state.LacksCopy() && file.Tag?.Placement?.Stores is { } stores)
+            wanted[PlacedTotals.XattrOf(state, folder, stores)] = size;
+        if (file.Tag is not null && file.Tag.Placement != Placements.Of(_policy, file, _above, _names))
+            wanted[DerivedNames.Misplaced] = "";
         foreach (var kind in _policy.Counted)
         {
             ulong id = kind switch { TotalKind.User => inode.Uid, TotalKind.Group => inode.Gid, _ => inode.Project };
@@ -181,8 +186,8 @@ internal sealed class DerivedXattrs
         }
 
         // A recalled file gets its new time of use together with its place in the release index.
-        if (_timing.Policies.Count > 0 && !state.LacksCopy() && file is { HasReleasableData: true, IsIndexed: true }
-            && file.Tag is { } tag && _timing.ForPaths(_above.PathsOf(file), inode, _names).ReleaseAfter is { } age)
+        if (_policy.HasTimedRules && !state.LacksCopy() && file is { HasReleasableData: true, IsIndexed: true }
+            && file.Tag is { } tag && _relevant.ForPaths(_above.PathsOf(file), inode, _names).ReleaseAfter is { } age)
             wanted[DerivedNames.Due(tag.Used + (long)age.TotalSeconds)] = "";
         _changes.AddRange(
             file.Derived.Keys.Except(wanted.Keys).Select(name => new XattrChange(inode.Ino, name, null)));

@@ -10,12 +10,15 @@ namespace ScoutFs.Archiver.Accounting;
 
 /// <summary>The files and bytes of a volume, from its totals. The cost does not depend on the number of files.
 /// </summary>
-/// <param name="Totals">One for each state, folder and owner.</param>
-/// <param name="Depth">The volume's <see cref="VolumePolicy.FolderDepth"/>.</param>
+/// <param name="Totals">One for each state, folder and owner, and the <see cref="PlacedTotals"/>.</param>
+/// <param name="Policy">The volume's policy.</param>
 /// <param name="Backlog">The changes that they lack.</param>
 /// <param name="IsRecounting">Files that have not changed are still being counted, or counted again.</param>
 internal sealed record UsageReport(
-    IReadOnlyList<(string Folder, UsageTotal Total)> Totals, int Depth, UsageBacklog Backlog, bool IsRecounting)
+    IReadOnlyList<(string Folder, UsageTotal Total)> Totals,
+    VolumePolicy Policy,
+    UsageBacklog Backlog,
+    bool IsRecounting)
 {
     /// <summary>In place of the path of a folder that was deleted or is unreadable.</summary>
     public const string UnknownFolder = "(unknown)";
@@ -31,13 +34,14 @@ internal sealed record UsageReport(
         bool isRecounting = await IsRecountingAsync(volume, positions, cancellationToken);
         var backlog = await UsageBacklog.ReadAsync(volume, positions, cancellationToken);
         await volume.SyncAsync(cancellationToken);
-        var totals = await volume.ListUsageAsync(TotalKind.Released, cancellationToken).ToListAsync(cancellationToken);
+        var totals = await volume.ListUsageAsync(TotalKind.PlacedReleased, cancellationToken)
+            .ToListAsync(cancellationToken);
         isRecounting |= totals.Exists(total => total.Kind == TotalKind.Outdated);
         _ = totals.RemoveAll(total => total.Kind < TotalKind.Uncopied);
         var paths = await Ancestors.FindPathsAsync(volume, totals.Select(total => total.Id), cancellationToken);
         return new UsageReport(
             totals.ConvertAll(total => (paths.GetValueOrDefault(total.Id, UnknownFolder), total)),
-            (await volume.GetPolicyAsync(isFresh: false, cancellationToken)).FolderDepth,
+            await volume.GetPolicyAsync(isFresh: false, cancellationToken),
             backlog,
             isRecounting);
     }

@@ -9,6 +9,7 @@ using ScoutFs.Archiver.Accounting;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Merging;
 using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Primitives;
@@ -70,6 +71,7 @@ internal sealed class ChangeArchiver(
 
     // The quota rules in the store; null until they have been read.
     private string? _quotaRules;
+    private bool _allowsPlacement;
 
     /// <summary>Takes over the large files; null: they are copied in their turn.</summary>
     public LargeFileQueue? LargeFiles { get; init; }
@@ -322,7 +324,7 @@ internal sealed class ChangeArchiver(
     public void ForgetRecorded()
     {
         _directories.Clear();
-        (_rootDigest, _quotaRules) = (null, null);
+        (_rootDigest, _quotaRules, _allowsPlacement) = (null, null, false);
     }
 
     private async Task<ulong> ArchiveBatchAsync(
@@ -346,7 +348,15 @@ internal sealed class ChangeArchiver(
         var seen = seqs.Count == 0 ? [] : await volume.PeekEachAsync(seqs.Keys, FailAsync, cancellation);
         var queued = seen.Where(TryQueue).Select(file => file.Inode.Ino).ToHashSet();
         seen = [.. seen.Where(file => !queued.Contains(file.Inode.Ino))];
-        return new Batch(seen, queued, busy, IsUnchanged, FailAsync, new(seqs.Count - queued.Count));
+        var placements = await Placements.FindAsync(volume, seen, cancellation);
+        if (!_allowsPlacement && placements.Values.Any(placement => placement is not null))
+        {
+            // The rules may come from a rebuild, or the store from a backup.
+            _ = await FormatUpgrade.AllowPlacementAsync(store, cancellation);
+            _allowsPlacement = true;
+        }
+
+        return new Batch(seen, placements, queued, busy, IsUnchanged, FailAsync, new(seqs.Count - queued.Count));
 
         bool TryQueue(InodeDescription file) => LargeFiles is not null && IsUnchanged(file) && LargeFiles.TryAdd(
             new ChangedInode(seqs[file.Inode.Ino], file.Inode.Ino),
@@ -487,7 +497,7 @@ internal sealed class ChangeArchiver(
                 small.Add(file);
         }
 
-        return await _packer.PackAsync(fsid, small, cancellationToken);
+        return await _packer.PackAsync(fsid, small, batch.Placements, cancellationToken);
     }
 
     // Returns the seq with which its tags are durable.
@@ -526,7 +536,7 @@ internal sealed class ChangeArchiver(
                 var member = packed.GetValueOrDefault(file.Inode.Ino);
                 var progress = new CopyProgress(bytes => report.BytesCopied.Add(bytes), uploaded);
                 var result = await StoreRetry.OnceAsync(
-                    () => ArchiveInodeAsync(fsid, file, member, busy, progress, cancellationToken));
+                    () => ArchiveInodeAsync(fsid, file, member, batch, progress, cancellationToken));
                 if (result is not var (record, tag))
                     return;
                 lock (mutex)
@@ -630,15 +640,14 @@ internal sealed class ChangeArchiver(
         ulong fsid,
         InodeDescription file,
         CopyRecord? member,
-        BusyBatch? busy,
+        Batch batch,
         CopyProgress progress,
         CancellationToken cancellationToken)
     {
         // As a failure, it stays visible in the status until an administrator decides.
         if (file.IsDamaged)
             throw Damaged(FilePlan.ForMarked(file).Reason);
-        var inode = file.Inode;
-        ulong ino = inode.Ino;
+        var (inode, ino, busy) = (file.Inode, file.Inode.Ino, batch.Busy);
         var old = InodeRecords.TagOf(file);
         var plan = member is null
             ? await _excluded.PlanAsync(volume, file, cancellationToken)
@@ -707,6 +716,7 @@ internal sealed class ChangeArchiver(
 
         file = file with { Inode = inode };
         var record = await InodeRecords.MakeAsync(volume, file, copy, time, cancellationToken);
+        record = record with { Placement = batch.Placements.GetValueOrDefault(ino) };
 
         // A later state of the same transaction must come after it.
         if (busy is not null)
@@ -714,7 +724,7 @@ internal sealed class ChangeArchiver(
         if (!inode.IsFile || isMixed)
             return (record, null);
         string digest = InodeRecords.DigestOf(fsid, record);
-        if (old?.Record == digest)
+        if (old?.Record == digest && !file.Derived.ContainsKey(DerivedNames.Misplaced))
         {
             if (plan.Step == FileStep.Exclude && !file.IsIndexed)
                 return (null, new TagChange(ino, old, ReleaseIndex.Excluded, null));
@@ -742,7 +752,7 @@ internal sealed class ChangeArchiver(
             : file.HasReleasableData ? ReleaseIndex.AttributeOf(tag)
             : null;
         string? unindexed = old is null ? null : ReleaseIndex.AttributeOf(old) ?? ReleaseIndex.Excluded;
-        return (record, new TagChange(ino, tag, indexed, unindexed));
+        return (record, new TagChange(ino, tag with { Placement = record.Placement }, indexed, unindexed));
     }
 
     private static VolumeCallException Damaged(string reason) => new(VolumeFault.Refused, reason) { IsDamaged = true };
@@ -767,6 +777,7 @@ internal sealed class ChangeArchiver(
 
     private sealed record Batch(
         IReadOnlyList<InodeDescription> Files,
+        IReadOnlyDictionary<ulong, Placement?> Placements,
         HashSet<ulong> Queued,
         BusyBatch? Busy,
         Func<InodeDescription, bool> IsUnchanged,

@@ -39,7 +39,10 @@ internal sealed class ContainerPacker(
     /// <returns>The copies by inode number; none in an archive of format 1. Files that have changed or cannot be read
     /// are left out, and so are those of a container that the store refuses while it accepts other objects.</returns>
     public async Task<IReadOnlyDictionary<ulong, CopyRecord>> PackAsync(
-        ulong fsid, IReadOnlyCollection<InodeDescription> files, CancellationToken cancellationToken)
+        ulong fsid,
+        IReadOnlyCollection<InodeDescription> files,
+        IReadOnlyDictionary<ulong, Placement?> placements,
+        CancellationToken cancellationToken)
     {
         var copies = new ConcurrentDictionary<ulong, CopyRecord>();
         if (files.Count < MinMembers
@@ -48,7 +51,11 @@ internal sealed class ContainerPacker(
 
         // Archivers that do not know format 4 would take a larger container for a damaged one.
         long maxBytes = mark.Format >= StoreMark.IndexFormat ? settings.ContainerSize : ContainerImage.MaxBytes;
-        var groups = Split(await NameAsync(files, cancellationToken), maxBytes)
+
+        // A store gets whole containers.
+        var groups = (await NameAsync(files, cancellationToken))
+            .GroupBy(file => placements.GetValueOrDefault(file.Inode.Ino)?.Stores)
+            .SelectMany(same => Split(same, maxBytes))
             .Where(group => group.Count >= MinMembers);
         await Parallel.ForEachAsync(
             groups, Concurrency.Of(settings.ParallelCount, cancellationToken), async (group, cancellation) =>

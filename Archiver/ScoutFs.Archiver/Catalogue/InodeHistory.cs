@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using ScoutFs.Archiver.Format;
@@ -16,12 +17,14 @@ internal sealed record InodeHistory(IReadOnlyList<InodeRecord> Kept, IReadOnlyLi
     /// <summary>Selects the records to keep.</summary>
     /// <param name="records">All records of an inode, ascending.</param>
     /// <param name="limit">States that were current at or after it are kept.</param>
-    public static InodeHistory Of(IReadOnlyList<InodeRecord> records, RetentionLimit limit)
+    /// <param name="limitOf">The limit of a record that a rule may keep for longer; null: there are none.</param>
+    public static InodeHistory Of(
+        IReadOnlyList<InodeRecord> records, RetentionLimit limit, Func<InodeRecord, RetentionLimit>? limitOf = null)
     {
         // A state is current until the next record. If two archivers have copied the last state, the file's tag may
         // name either copy.
-        var kept = records.Where((record, i) => record.Seq == records[^1].Seq || !limit.IsAfter(records[i + 1]))
-            .ToList();
+        var kept = records.Where((record, i) => record.Seq == records[^1].Seq || !limit.IsAfter(records[i + 1])
+            || limitOf?.Invoke(record).IsAfter(records[i + 1]) == false).ToList();
         if (kept is [{ IsGone: true } gone] && (limit with { Time = limit.Time - RememberedSeconds }).IsAfter(gone))
             kept.Clear();
         var keys = kept.Select(record => record.Copy?.Key).ToHashSet();
@@ -33,9 +36,13 @@ internal sealed record InodeHistory(IReadOnlyList<InodeRecord> Kept, IReadOnlyLi
 
     /// <summary>The time that the retention period must have passed before any of an inode's records can expire; null:
     /// none can.</summary>
-    public static long? FindNextExpiry(IReadOnlyList<InodeRecord> records) => records is [{ IsGone: true } gone]
-        ? gone.Time + RememberedSeconds
-        : records.Skip(1).Where((_, i) => records[i].Seq != records[^1].Seq).Min(record => (long?)record.Time);
+    /// <param name="records">All records of an inode, ascending.</param>
+    /// <param name="extraSeconds">For how much longer a rule keeps a record.</param>
+    public static long? FindNextExpiry(IReadOnlyList<InodeRecord> records, Func<InodeRecord, long> extraSeconds) =>
+        records is [{ IsGone: true } gone]
+            ? gone.Time + RememberedSeconds
+            : records.Zip(records.Skip(1)).Where(pair => pair.First.Seq != records[^1].Seq)
+                .Min(pair => (long?)(pair.Second.Time + extraSeconds(pair.First)));
 
     /// <summary>The copies that a later copy of the same version replaces: a repair, or the twin that a second archiver
     /// made. The loss of one is no fault, unless the file's tag still names it.</summary>

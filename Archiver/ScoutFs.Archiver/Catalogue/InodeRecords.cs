@@ -68,6 +68,7 @@ internal static class InodeRecords
             Links = file.Links,
             Xattrs = file.Xattrs.Count == 0 ? null : file.Xattrs,
             Copy = copy,
+            Placement = file.Tag?.Placement,
         };
     }
 

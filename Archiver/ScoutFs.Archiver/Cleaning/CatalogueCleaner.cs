@@ -36,6 +36,12 @@ internal sealed class CatalogueCleaner(
     /// <summary>All inodes are examined, whether or not they have changed.</summary>
     public bool IsFull { get; init; }
 
+    /// <inheritdoc cref="RuleRetention.Shortened"/>
+    public IReadOnlyCollection<string> Shortened { get; init; } = [];
+
+    /// <summary>It also deletes the <see cref="SurplusCopies"/>.</summary>
+    public bool DropsSurplus { get; init; }
+
     /// <summary>It only takes slices of a sweep that another process has begun.</summary>
     public bool OnlyHelps { get; init; }
 
@@ -143,6 +149,12 @@ internal sealed class CatalogueCleaner(
         result.ClockWarning = TrustsClock ? null : clock.FindJump(now.Time, retention.Period);
         var limit = clock.With(now, retention.Period).FindLimit(retention.Period);
         await new HistoryCoverage(view, fsid).AdvanceAsync(0, cancellationToken);
+        var rules = new RuleRetention(view, fsid, now, retention.Period)
+        {
+            TrustsClock = TrustsClock,
+            Shortened = Shortened,
+        };
+        await rules.LoadAsync(volume, cancellationToken);
         var expiry = new Expiry(volume, view, fsid, time)
         {
             Executor = new DeletionExecutor(view, owner, retention, result.Add + Deleted),
@@ -151,6 +163,7 @@ internal sealed class CatalogueCleaner(
             Now = now,
             Times = new TimeCorrection(clock, now.Time),
             Limit = TrustsClock ? limit with { Seq = ulong.MaxValue } : limit,
+            Rules = rules,
             Result = result,
             ReportDamage = message => _damagedContainers.Add(message),
         };
@@ -169,10 +182,12 @@ internal sealed class CatalogueCleaner(
         var retired = new RetiredVolumes(volume, view, fsid, expiry);
         await retired.ExpireAsync(cancellationToken);
         await (result.IsIncremental
-            ? cleaning.RunAsync(IsFull, cancellationToken)
+            ? cleaning.RunAsync(IsFull || Shortened.Count > 0, cancellationToken)
             : RewriteAsync(view, fsid, catalogue, expiry, hasIndex, cancellationToken));
         _ = await ClockLog.NoteAsync(view, fsid, now, retention.Period, cancellationToken);
         await retired.CollectAsync(catalogue, cancellationToken);
+        foreach (var replica in view.Set.All.Skip(1).Where(_ => DropsSurplus))
+            await new SurplusCopies(volume, view, replica, fsid, expiry, Deleted).DropAsync(cancellationToken);
         if (_damagedContainers.Count > 0)
             await view.Set.Damage.RecordAsync(fsid, DamageLedger.BadCopies, cancellationToken);
     }

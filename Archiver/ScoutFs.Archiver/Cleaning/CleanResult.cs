@@ -66,6 +66,12 @@ internal sealed record CleanResult
     /// <summary>How many of these were merged with others.</summary>
     public long MergedCount { get; set; }
 
+    /// <summary>The objects that were deleted from stores which rules no longer name, and their bytes.</summary>
+    public (long Count, long Bytes) Surplus { get; set; }
+
+    /// <summary>Some such objects could not be deleted.</summary>
+    public bool KeepsSurplus { get; set; }
+
     /// <summary>Counts an entry of the plan.</summary>
     public void Add(Deletion entry)
     {
@@ -80,5 +86,7 @@ internal sealed record CleanResult
         + $"last cleaning; {ForgottenCount} old copies {(isDry ? "would be " : "")}deleted "
         + $"({ByteText.Of(BytesForgotten)})"
         + (RepackedCount == 0 ? "" : $", {RepackedCount} containers {(isDry ? "would be " : "")}repacked")
-        + (MergedCount == 0 ? "" : $", {MergedCount} of them merged");
+        + (MergedCount == 0 ? "" : $", {MergedCount} of them merged")
+        + (Surplus.Count == 0 ? ""
+            : $"; {Surplus.Count} surplus objects {(isDry ? "would be " : "")}deleted ({ByteText.Of(Surplus.Bytes)})");
 }

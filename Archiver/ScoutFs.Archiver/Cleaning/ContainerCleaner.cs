@@ -130,7 +130,10 @@ internal sealed class ContainerCleaner(
                 bool isOwn = own.Any(
                     one => one.candidate.OriginOf(one.member) == copy.Key && one.member.Sha256 == copy.Sha256);
                 foreach (var (candidate, member) in isOwn ? own : own.Concat(byData[(copy.Key, copy.Sha256)]))
+                {
                     _ = candidate.Live.Add(member);
+                    _ = candidate.Stores.Add(Placement.Of(records, copy)?.Stores ?? "*");
+                }
             }
         }
 

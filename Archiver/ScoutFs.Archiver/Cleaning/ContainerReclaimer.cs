@@ -46,10 +46,18 @@ internal sealed class ContainerReclaimer(ArchiveView store, ulong fsid, Deletion
         foreach (var candidate in candidates.Where(one => one.Live.Count == 0))
             dead.Add(await PlanAsync(Deletion.Delete, candidate, cancellationToken));
         _ = await executor.RunAsync(dead, cancellationToken);
+
+        // A store gets whole containers. Members without a record are recorded soon, or die.
+        foreach (var same in candidates.Where(one => one.Live.Count > 0)
+            .GroupBy(one => string.Join(',', one.Stores.DefaultIfEmpty("*"))))
+            await CompactAsync(same, cancellationToken);
+    }
+
+    private async Task CompactAsync(IEnumerable<ContainerCandidate> candidates, CancellationToken cancellationToken)
+    {
         var group = new List<ContainerCandidate>();
         var (bytes, count) = (0L, 0);
-        foreach (var candidate in candidates.Where(one => one.Live.Count > 0)
-            .OrderBy(one => one.Stored.First, StringComparer.Ordinal))
+        foreach (var candidate in candidates.OrderBy(one => one.Stored.First, StringComparer.Ordinal))
         {
             long space = ContainerImage.SpaceOf(candidate.Live) + ContainerImage.EndBytes;
             if (!IsSparse(candidate, space) || await store.IsColdAsync(candidate.Key, cancellationToken))

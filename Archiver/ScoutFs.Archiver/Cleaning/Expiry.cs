@@ -47,6 +47,9 @@ internal sealed class Expiry(IArchiveVolume volume, ArchiveView store, ulong fsi
     /// <summary>Where the retention period begins.</summary>
     public required RetentionLimit Limit { get; init; }
 
+    /// <summary>The longer periods.</summary>
+    public required RuleRetention Rules { get; init; }
+
     /// <summary>A step sees only some inodes, and examines their containers without listing the store.</summary>
     public required bool IsPartial { get; init; }
 
@@ -116,11 +119,12 @@ internal sealed class Expiry(IArchiveVolume volume, ArchiveView store, ulong fsi
 
         // The tag of an unlinked file cannot be read, and may name any of its copies.
         bool keepsAll = presence == InodePresence.Unlinked || _borrowed.Holds(all);
-        var history = InodeHistory.Of(all, keepsAll ? RetentionLimit.None : Limit);
+        await Rules.LoadAsync(all, cancellationToken);
+        var history = InodeHistory.Of(all, keepsAll ? RetentionLimit.None : Limit, Rules.LimitOf);
         if (ForgetsCopy(all, history) && await IsUntaggedAsync(last.Ino, cancellationToken))
             history = InodeHistory.Of(all, RetentionLimit.None);
-        else if (!keepsAll && all.Count > 1
-            && ForgetsCopy(history.Kept, InodeHistory.Of(history.Kept, Limit with { Seq = ulong.MaxValue })))
+        else if (!keepsAll && all.Count > 1 && ForgetsCopy(history.Kept, InodeHistory.Of(
+            history.Kept, Limit with { Seq = ulong.MaxValue }, one => Rules.LimitOf(one) with { Seq = ulong.MaxValue })))
             Result.UnprovedCount++;
 
         for (int i = 1, kept = 0; i < all.Count; i++)

@@ -223,7 +223,8 @@ internal sealed class IncrementalCleaning(
                 AddDifference(records, kept, lines);
                 bool isGone = kept is [] or [.., { IsGone: true }];
                 bool isSettled = presence == (isGone ? InodePresence.Absent : InodePresence.Linked);
-                if ((isSettled ? InodeHistory.FindNextExpiry(kept) : Immediately) is { } dueTime)
+                long? next = isSettled ? InodeHistory.FindNextExpiry(kept, expiry.Rules.ExtraSecondsOf) : Immediately;
+                if (next is { } dueTime)
                     due.Add((dueTime, records[0].Ino));
                 foreach (ulong parent in records[^1].Links.Where(_ => isGone).Select(link => link.Directory))
                 {

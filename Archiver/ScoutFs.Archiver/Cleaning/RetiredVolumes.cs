@@ -38,8 +38,8 @@ internal sealed class RetiredVolumes(IArchiveVolume volume, ArchiveView store, u
             var last = own;
             for (int left = _retired.Count; left > 0 && last.By != fsid; left--)
                 last = _retired.GetValueOrDefault(last.By, last);
-            bool isDue = own.Time == 0
-                || (Math.Max(own.Time, last.Time) < expiry.Limit.Time && last.Seq <= expiry.Limit.Seq);
+            var limit = await expiry.Rules.ExtendAsync(expiry.Limit, number, cancellationToken);
+            bool isDue = own.Time == 0 || (Math.Max(own.Time, last.Time) < limit.Time && last.Seq <= limit.Seq);
             if (last.By != fsid || !isDue || await IsNeededAsync(number, cancellationToken))
             {
                 expiry.Result.Remarks.Add(

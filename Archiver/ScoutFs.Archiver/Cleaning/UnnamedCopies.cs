@@ -15,7 +15,7 @@ namespace ScoutFs.Archiver.Cleaning;
 /// <summary>Collects the objects of file data that no record names, such as those of an archiver that was killed. For
 /// one step of a cleaning.</summary>
 /// <remarks>An object is noted when the volume no longer has its version either. It is deleted like an expired copy
-/// once the retention period, and at least two days, have passed since. A record would not have kept it longer.
+/// once the longest retention period, and at least two days, have passed since. A record would not have kept it longer.
 /// </remarks>
 internal sealed partial class UnnamedCopies(IArchiveVolume volume, ArchiveView store, ulong fsid, Expiry expiry)
 {
@@ -51,8 +51,9 @@ internal sealed partial class UnnamedCopies(IArchiveVolume volume, ArchiveView s
     /// <summary>Passes the objects that were noted long enough ago to the current step.</summary>
     public async Task ProposeAsync(CancellationToken cancellationToken)
     {
-        long before = Math.Min(expiry.Limit.Time, expiry.Now.Time - (long)ContainerCleaner.InProgress.TotalSeconds);
-        foreach (string list in await _lists.ListAsync(expiry.Limit with { Time = before }, cancellationToken))
+        var limit = expiry.Rules.Extend(expiry.Limit);
+        long before = Math.Min(limit.Time, expiry.Now.Time - (long)ContainerCleaner.InProgress.TotalSeconds);
+        foreach (string list in await _lists.ListAsync(limit with { Time = before }, cancellationToken))
         {
             foreach (string key in await _lists.ReadAsync(list, cancellationToken))
             {

@@ -30,12 +30,18 @@ internal static class CleanCommand
             "--trust-clock", "Also count the time in which no archiver ran, or a clock jumped, toward clean.keepDays.");
         var full = command.AddFlag(
             "--full", "Examine all inodes, not only those that have changed, and look for copies without a record.");
+        var surplus = command.AddFlag(
+            "--drop-surplus", "Also delete copies from stores that their rule no longer names, if all others count.");
+        var shorten = command.AddValue<string[]>(
+            "--shorten", "RULE", "Apply the shorter --keep, or the removal, of this rule to earlier versions.");
         return command.WithSession(async (session, parse, cancellationToken) =>
         {
             var cleaner = new CatalogueCleaner(session.Volume, session.Store, session.Settings.Clean, session.Time)
             {
                 TrustsClock = parse.GetValue(trust),
                 IsFull = parse.GetValue(full),
+                DropsSurplus = parse.GetValue(surplus),
+                Shortened = parse.GetValue(shorten) ?? [],
                 Deleted = parse.GetValue(list) || parse.GetValue(dryRun) ? Print : null,
             };
             return await RunAsync(session, cleaner, parse.GetValue(dryRun), cancellationToken);
@@ -68,7 +74,9 @@ internal static class CleanCommand
         ulong number = await session.FindNumberAsync(cancellationToken);
         if (!isDry)
             await session.FillFirstAsync(number, cancellationToken);
-        _ = await ShowAsync(cleaner, number, isDry, cancellationToken);
+        if (!isDry && cleaner.DropsSurplus)
+            _ = await session.ReplicateAsync(number, cancellationToken);
+        var result = await ShowAsync(cleaner, number, isDry, cancellationToken);
         bool isComplete = !cleaner.Damage.Any();
         if (!isDry)
         {
@@ -86,6 +94,6 @@ internal static class CleanCommand
                 await Console.Error.WriteLineAsync(NameText.Escape(notice));
         }
 
-        return isComplete ? ExitCodes.Success : ExitCodes.Failed;
+        return isComplete && !result.KeepsSurplus ? ExitCodes.Success : ExitCodes.Failed;
     }
 }

@@ -4,6 +4,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
@@ -28,14 +29,19 @@ internal static class CopyText
         string[] states = await Task.WhenAll(stores.Select(async store =>
             $"store    {store.Label.Name} ({store.Name}): {await FindStateAsync(store)}"));
         string named = policy.Stores.Count == 0 ? "" : $", including {string.Join(", ", policy.Stores)}";
-        return [$"copy     {copy.Key}", .. states, $"needs    {policy.Copies} of {stores.Count} copies{named}"];
+        var set = contents.Store.Set;
+        string needs = $"needs    {policy.RequiredCopies(set)} of {set.Holding(policy.Placement).Count()} copies{named}";
+        return [$"copy     {copy.Key}", .. states, needs];
 
         async Task<string> FindStateAsync(ArchiveStore store)
         {
             try
             {
+                bool isPlaced = Placement.Includes(policy.Placement, store.Label);
                 return await store.CheckAsync(cancellationToken) is { } fault ? $"unavailable: {fault}"
-                    : await contents.ForStore(store).IsThereAsync(copy, cancellationToken) ? "present"
+                    : await contents.ForStore(store).IsThereAsync(copy, cancellationToken)
+                        ? (isPlaced ? "present" : "present, but surplus")
+                    : !isPlaced ? "not among the stores of its rule"
                     : store.IsFirst ? "IS MISSING: run verify"
                     : "not replicated yet, or missing";
             }

@@ -76,6 +76,7 @@ internal static class ExplainCommand
             var now = session.Time.GetUtcNow() + (policy.ReleaseAfter ?? TimeSpan.Zero);
             string? held = kept.GetValueOrDefault(ino)?.Text
                 ?? FilePlan.WhyNotRelease(inode, tag, isExcluded, policy, now)
+                ?? policy.FindConflict(session.Stores)
                 ?? (loss is null ? null : "Its copy is missing.")
                 ?? await LinuxReaders.WhyNotReleaseAsync(session.Volume, session.Settings.Release, cancellationToken);
             string when = policy.ReleaseAfter is { } age && tag is not null

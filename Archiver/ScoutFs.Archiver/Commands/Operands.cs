@@ -14,12 +14,12 @@ namespace ScoutFs.Archiver.Commands;
 /// <summary>Parses the sizes, ages and folders that commands take. A wrong one is a usage error.</summary>
 internal static class Operands
 {
-    private const int MaxDays = 36_500;
+    private const int MaxDays = 36_600;
 
     private static readonly (char Letter, TimeSpan Length)[] Units =
     [
-        ('d', TimeSpan.FromDays(1)), ('h', TimeSpan.FromHours(1)), ('m', TimeSpan.FromMinutes(1)),
-        ('s', TimeSpan.FromSeconds(1)),
+        ('y', TimeSpan.FromDays(366)), ('d', TimeSpan.FromDays(1)), ('h', TimeSpan.FromHours(1)),
+        ('m', TimeSpan.FromMinutes(1)), ('s', TimeSpan.FromSeconds(1)),
     ];
 
     /// <summary>The exception for a wrong command line.</summary>
@@ -42,7 +42,8 @@ internal static class Operands
             : null;
 
     /// <summary>An age in its largest whole unit.</summary>
-    public static string TextOf(TimeSpan age) => Units.Where(unit => age.Ticks % unit.Length.Ticks == 0)
+    public static string TextOf(TimeSpan age) => Units
+        .Where(unit => age.Ticks % unit.Length.Ticks == 0 && (age > TimeSpan.Zero || unit.Letter == 'd'))
         .Select(unit => $"{age.Ticks / unit.Length.Ticks}{unit.Letter}")
         .FirstOrDefault($"{age}");
 

@@ -8,8 +8,11 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Health;
+using ScoutFs.Archiver.Merging;
+using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
@@ -26,7 +29,7 @@ internal static class PolicyCommands
 
     /// <summary>The command.</summary>
     public static Command Create(ArchiverHost host) =>
-        new("policy", "Manages the rules for copies and releases, which are stored on the volume.")
+        new("policy", "Manages the rules for copies, releases and retention, which are stored on the volume.")
         {
             CreateList(host), CreateSet(host), CreateRemove(host),
         };
@@ -41,7 +44,8 @@ internal static class PolicyCommands
             var rules = (await session.Volume.GetPolicyAsync(isFresh: true, end)).Rules;
             bool isJson = parse.GetValue(json);
             Print(session, isJson ? rules : [.. rules, .. session.Settings.Release.Policies], isJson);
-            var problems = await PolicyCheck.ListProblemsAsync(session.Volume, session.Settings.Release, end);
+            var problems = await PolicyCheck.ListProblemsAsync(
+                session.Volume, session.Stores, session.Settings.Release, end);
             foreach (var problem in problems)
                 await Console.Error.WriteLineAsync(NameText.Escape(problem.Message));
             if (rules.Count == 0 && !isJson)
@@ -70,6 +74,10 @@ internal static class PolicyCommands
             + "the volume is.");
         var copy = command.AddValue<string?>("--copy", "yes|no", "Whether the data of the files is archived.");
         _ = copy.AcceptOnlyFromAmong("yes", "no");
+        var stores = command.AddValue<string?>(
+            "--stores", "NAMES", "The stores that get copies, separated by commas, or all. The first store gets all.");
+        var keep = command.AddValue<string?>(
+            "--keep", "AGE", "Keep deleted and overwritten files for so many days or years, such as 90d or 10y.");
         var (dryRun, json) = AddCommon(command);
         return command.WithSession(async (session, parse, end) =>
         {
@@ -83,8 +91,12 @@ internal static class PolicyCommands
                 SmallerThan = Operands.SizeOf(parse.GetValue(smaller), "--smaller-than"),
                 Owner = parse.GetValue(owner) is { } user ? new OwnerNames(volume.MountPoint).IdOf(user, false) : null,
                 IsCopied = parse.GetValue(copy) is { } word ? word == "yes" : null,
+                PlacedIn = parse.GetValue(stores) is { } list ? StoresOf(list, session.Stores) : null,
+                KeepDays = parse.GetValue(keep) is { } age ? await KeepDaysOfAsync(session, age, end) : null,
             };
-            if (FindFault(rule) is { } fault)
+            var names = (await volume.GetNamesAsync(end)).Shared;
+            if ((FindFault(rule) ?? PolicyCheck.FindConflict(rule, session.Stores, session.Settings.Release, names))
+                is { } fault)
                 throw Operands.Refusal(fault);
             if (rule.ReleaseAfter is not null && !volume.HasIndex)
                 throw new NodeException("That needs format version 2. See \"scoutfs change-format-version\".");
@@ -135,9 +147,26 @@ internal static class PolicyCommands
         },
     };
 
+    private static string[] StoresOf(string list, StoreSet stores) =>
+        list == "all" && stores.All.All(store => store.Label.Name != list) ? []
+        : list.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries) is [_, ..] names ? [.. names.Distinct()]
+        : throw Operands.Refusal("--stores takes names that are separated by commas, or all.");
+
+    private static async Task<int> KeepDaysOfAsync(ArchiverSession session, string text, CancellationToken end)
+    {
+        if (Operands.TryParseAge(text) is not { } age || age.Ticks % TimeSpan.TicksPerDay != 0)
+            throw Operands.Refusal($"--keep takes days or years, such as 90d or 10y, not \"{text}\".");
+        var least = (await ArchiveRetention.FindAsync(session.Volume, session.Store, session.Settings.Clean, end)).Period;
+        return age >= least ? age.Days : throw Operands.Refusal(
+            $"The archive keeps all files for {least.Days} days, and a rule cannot shorten that. Add a rule with "
+            + $"--keep {least.Days}d for the whole volume, and then lower it with \"scoutfs-archiver retention\".");
+    }
+
     private static string? FindFault(DirectoryPolicy rule) => rule switch
     {
-        { IsReleased: null, IsCopied: null } => "The rule would do nothing. Give --release or --copy.",
+        { IsReleased: null, IsCopied: null, IsPlacing: false } =>
+            "The rule would do nothing. Give --release, --copy, --stores or --keep.",
+        { IsCopied: false, IsPlacing: true } => "A file without a copy is in no store. Omit --stores and --keep.",
         { IsCopied: false, IsReleased: true } => "A file without a copy cannot be released. Omit --release.",
         { IsCopied: false, Path: "/", Patterns: null, LargerThan: null, SmallerThan: null, Owner: null } =>
             "The rule would end all archiving. Give --folder or another condition.",
@@ -167,6 +196,8 @@ internal static class PolicyCommands
         }
 
         await session.RequireAccessAsync(end);
+        if (rule is { IsPlacing: true } && await FormatUpgrade.AllowPlacementAsync(session.Store, end))
+            await Console.Error.WriteLineAsync("The archive now has format 6, which older archivers refuse.");
         await (rule is null
             ? volume.RemoveXattrAsync(InodeState.RootIno, xattr, end)
             : volume.SetXattrAsync(InodeState.RootIno, xattr, Encoding.UTF8.GetBytes(VolumePolicy.TextOf(rule)), end));
@@ -174,9 +205,24 @@ internal static class PolicyCommands
         Print(session, rule is null ? [] : [rule], isJson);
         if (!isJson && (old is not null || rule is null))
             Console.WriteLine($"The rule {name} was {(rule is null ? "removed" : "replaced")}.");
-        if (rule?.IsReleased == false && !isJson)
-            Console.WriteLine("Files that are released already stay so until they are read or recalled.");
+        foreach (string note in ListNotes(session.Stores.First.Label.Name, old, rule).Where(_ => !isJson))
+            Console.WriteLine(note);
         return ExitCodes.Success;
+    }
+
+    private static IEnumerable<string> ListNotes(string first, DirectoryPolicy? old, DirectoryPolicy? rule)
+    {
+        if (rule?.IsReleased == false)
+            yield return "Files that are released already stay so until they are read or recalled.";
+        if (rule?.PlacedIn is [_, ..] stores && !stores.Contains(first))
+            yield return $"The first store, {first}, also keeps these files.";
+        if (rule?.PlacedIn is [_, ..])
+            yield return "Copies in other stores stay until \"scoutfs-archiver clean --drop-surplus\".";
+        if (old?.KeepDays > (rule?.KeepDays ?? 0))
+        {
+            yield return $"Existing versions stay for {old.KeepDays} days, unless you run \"scoutfs-archiver clean "
+                + $"--shorten {old.Name}\".";
+        }
     }
 
     private static async Task<int> PreviewAsync(

@@ -1,3 +1,4 @@
+using System;
 using System.Linq;
 using System.Text.Json.Nodes;
 using ScoutFs.Archiver.Settings;
@@ -38,6 +39,8 @@ internal static class RuleText
                 "when-full" => "release when the volume is full",
                 var age => $"release after {age}",
             },
+            rule.PlacedIn is { } placed ? $"stores {string.Join(" and ", placed.DefaultIfEmpty("all"))}" : null,
+            rule.KeepDays is { } days ? $"keep {Operands.TextOf(TimeSpan.FromDays(days))}" : null,
             rule.Copies is { } copies ? $"{copies} copies before a release" : null,
             rule.Stores is { } stores ? $"a copy in {string.Join(" and ", stores)} before a release" : null,
             rule.MinAge is { } minAge ? $"minAgeHours {minAge.TotalHours}" : null,
@@ -60,5 +63,7 @@ internal static class RuleText
         ["owner"] = rule.Owner is { } uid ? owners.NameOf(uid) : null,
         ["copy"] = rule.IsCopied,
         ["release"] = ReleaseOf(rule),
+        ["stores"] = rule.PlacedIn is null ? null : new JsonArray([.. rule.PlacedIn.DefaultIfEmpty("all")]),
+        ["keep_days"] = rule.KeepDays,
     };
 }

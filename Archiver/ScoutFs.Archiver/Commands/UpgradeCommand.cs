@@ -43,8 +43,8 @@ internal static class UpgradeCommand
                 store, text => phase = text, host.Time, cancellationToken))
                 report(notice);
         });
-        Console.WriteLine(
-            $"The archive {store.Name} has format {StoreMark.CurrentFormat} {(isUpgraded ? "now" : "already")}.");
+        int format = await StoreMark.ReadFormatAsync(store, cancellationToken);
+        Console.WriteLine($"The archive {store.Name} has format {format} {(isUpgraded ? "now" : "already")}.");
         return ExitCodes.Success;
     }
 }

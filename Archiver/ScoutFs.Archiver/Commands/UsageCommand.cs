@@ -77,10 +77,11 @@ internal static class UsageCommand
         ulong number = (await session.ReadEpochAsync(cancellationToken)).Number;
         var (positions, _) = await MoverGroup.ReadAllAsync(session.Store, number, cancellationToken);
         var usage = await UsageReport.ReadAsync(session.Volume, positions, cancellationToken);
-        if (top.AsSpan().Count('/') - 1 is var level && level > usage.Depth)
+        int depth = usage.Policy.FolderDepth;
+        if (top.AsSpan().Count('/') - 1 is var level && level > depth)
         {
             throw Operands.Refusal(
-                $"Folders are counted down to level {usage.Depth}, and {top} is at level {level}. Name a folder "
+                $"Folders are counted down to level {depth}, and {top} is at level {level}. Name a folder "
                 + $"above it, or use \"du --apparent-size\", or --set-depth {level}.");
         }
 
@@ -100,7 +101,7 @@ internal static class UsageCommand
                 ["current"] = usage.IsCurrent,
                 ["counted_until"] = usage.IsRecounting ? 0 : until,
                 ["note"] = note,
-                ["depth"] = usage.Depth,
+                ["depth"] = depth,
                 ["rows"] = new JsonArray([.. rows.Select(row => row.ToJson())]),
             }.ToJsonString());
             return;
@@ -111,13 +112,14 @@ internal static class UsageCommand
             ["FILES", "SIZE", "ONLINE", "RELEASED", "NO COPY", by.ToUpperInvariant()],
             rows.Select(row => row.ToCells()));
         if (by == "store")
-            Console.WriteLine("These are the copies of current files. Stores also keep deleted files and versions.");
+            Console.WriteLine("These are the current files that belong there. Stores also keep earlier versions.");
         Console.WriteLine(note ?? "All changes are counted.");
     }
 
     private static IEnumerable<Row> ListRows(ArchiverSession session, UsageReport usage, string top, string by)
     {
         var inside = usage.Totals.Where(one => top == "/" || Contains(one.Folder)).ToList();
+        _ = inside.RemoveAll(one => one.Total.Kind > TotalKind.Released && by != "store");
         var totals = inside.ConvertAll(one => one.Total);
         var names = new OwnerNames(session.Volume.MountPoint);
         return by switch
@@ -125,7 +127,7 @@ internal static class UsageCommand
             "state" => UsageStates.All.Select(
                 state => new Row(state.ToWord(), totals.FindAll(total => total.Kind == state))),
             "store" => session.Stores.All.Select(
-                store => new Row(store.Label.Name, totals.FindAll(total => !total.Kind.LacksCopy()))),
+                store => new Row(store.Label.Name, PlacedTotals.Of(store.Label, totals, usage.Policy))),
             "owner" => totals.GroupBy(total => total.Uid)
                 .Select(same => new Row(names.NameOf(same.Key), [.. same]) { Uid = same.Key })
                 .OrderByDescending(row => row.Bytes),

@@ -58,8 +58,15 @@ internal sealed class RecallSources(ContentsArchive first)
                 }
             },
             RestoreAsync);
-        if (failed.Count > 0)
-            _stores.Damage.Suspect(ino, copy);
+        foreach (var store in failed)
+        {
+            // A further store may lack it by design.
+            if (store.IsFirst || await Attempt.OrDefaultAsync(
+                async () => !await StoreMark.HasPlacementAsync(store, cancellationToken)
+                    || await _contents[store].IsThereAsync(copy, cancellationToken),
+                fault => fault is StoreException))
+                _stores.Damage.Suspect(ino, copy);
+        }
 
         // The read after the restore may not reach the damaged copy again. A missing one may only await replication.
         async Task RestoreAsync(ArchiveStore cold, StoreException cause)

@@ -182,7 +182,8 @@ internal sealed class DeletionExecutor(
 }
 
 /// <summary>One entry of a deletion plan.</summary>
-/// <param name="Action">"delete"; or "repack" or "merge" for a container whose live members have a successor.</param>
+/// <param name="Action">"delete"; "repack" or "merge" for a container whose live members have a successor; or "drop"
+/// for a surplus copy in a further store.</param>
 /// <param name="Key">The object that the entry is about.</param>
 /// <param name="Objects">All objects to delete for it, in order.</param>
 /// <param name="Copies">The copies that end with it.</param>
@@ -190,7 +191,7 @@ internal sealed class DeletionExecutor(
 internal sealed record Deletion(string Action, string Key, IReadOnlyList<string> Objects, int Copies, long Bytes)
 {
     /// <summary>The values of <see cref="Action"/>.</summary>
-    public const string Delete = "delete", Repack = "repack", Merge = "merge";
+    public const string Delete = "delete", Repack = "repack", Merge = "merge", Drop = "drop";
 }
 
 /// <summary>A restore, a new retention or another cleaning has outdated what a cleaning has read. It starts again.

@@ -179,7 +179,7 @@ internal sealed class FileComparing(
         {
             var check = await CopyCheck.BeginAsync(contents, null, cancellationToken);
             var gate = new ReleaseGate(volume, check, contents, new ReplicationBacklog(records.Number));
-            var findings = await gate.InspectForCorruptAsync(inode.Ino, copy, cancellationToken);
+            var findings = await gate.InspectForCorruptAsync(inode.Ino, copy, file.Tag?.Placement, cancellationToken);
             if (findings.All(found => found.State != CopyState.Good))
             {
                 if (findings.FirstOrDefault(found => found.State == CopyState.Cold) is not { Store: { } cold })
@@ -216,7 +216,8 @@ internal sealed class FileComparing(
     {
         if (file.Tag is { } same && same.Copy == copy)
             return same;
-        var tag = new FileTag { Copy = copy, Used = file.Tag?.Used ?? file.Inode.Mtime.Seconds };
+        long used = file.Tag?.Used ?? file.Inode.Mtime.Seconds;
+        var tag = new FileTag { Copy = copy, Used = used, Placement = file.Tag?.Placement };
         string? unindexed = file.Tag is null ? null : ReleaseIndex.AttributeOf(file.Tag);
         Require(await volume.SetTagsAsync([new TagChange(file.Inode.Ino, tag, null, unindexed)], cancellationToken));
         return tag;

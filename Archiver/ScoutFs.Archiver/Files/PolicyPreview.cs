@@ -23,11 +23,26 @@ internal sealed class PolicyPreview(
         foreach (var file in inodes.Where(one => one.Inode.IsFile))
         {
             var paths = above.PathsOf(file).ToList();
-            string fate = Describe(after, file, paths, names);
-            finish(file.Inode.Ino, fate == Describe(before, file, paths, names)
+            var changes = ListFates(after, file, paths, names).Except(ListFates(before, file, paths, names)).ToList();
+            finish(file.Inode.Ino, changes is []
                 ? FileResult.Unchanged
-                : new FileResult(FileOutcome.Done, fate) { IsShown = true });
+                : new FileResult(FileOutcome.Done, string.Join(' ', changes)) { IsShown = true });
         }
+    }
+
+    private string[] ListFates(VolumePolicy policy, InodeDescription file, List<string> paths, NameRules names)
+    {
+        var placement = Placements.Of(policy, paths, file.Inode, names);
+        return
+        [
+            Describe(policy, file, paths, names),
+            placement?.Stores is { } stores
+                ? $"It would belong in the first store and in: {stores}."
+                : "It would belong in all stores.",
+            placement?.KeepDays is > 0 and int days
+                ? $"Its versions would be kept for {days} days."
+                : "Its versions would be kept for the archive's retention period.",
+        ];
     }
 
     private string Describe(VolumePolicy policy, InodeDescription file, List<string> paths, NameRules names)

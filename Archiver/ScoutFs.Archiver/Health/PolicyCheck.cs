@@ -4,9 +4,11 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Health;
@@ -16,10 +18,19 @@ internal static class PolicyCheck
 {
     /// <summary>The problems of the volume's rules, and of the configured policies that keep files online.</summary>
     public static async Task<IReadOnlyList<Problem>> ListProblemsAsync(
-        IArchiveVolume volume, ReleaseSettings release, CancellationToken cancellationToken)
+        IArchiveVolume volume, StoreSet stores, ReleaseSettings release, CancellationToken cancellationToken)
     {
         var policy = await volume.GetPolicyAsync(isFresh: true, cancellationToken);
         List<Problem> problems = policy.Fault is null ? [] : [new("rule-unknown", policy.Fault)];
+        var names = (await volume.GetNamesAsync(cancellationToken)).Shared;
+        problems.AddRange(
+            from rule in policy.Rules
+            let conflict = FindConflict(rule, stores, release, names)
+            where conflict is not null
+            select new Problem(
+                "rule-conflict",
+                $"The files of the rule {rule.Name} are not released. {conflict} Set the rule again.",
+                rule.Name!));
         foreach (var rule in policy.Rules.Concat(release.Policies.Where(one => one.IsReleased == false)))
         {
             if (await HasFolderAsync(volume, rule.Path, cancellationToken))
@@ -33,6 +44,16 @@ internal static class PolicyCheck
         }
 
         return problems;
+    }
+
+    /// <summary>Why the stores of a rule do not fit the archive or the configuration; null if they do.</summary>
+    public static string? FindConflict(DirectoryPolicy rule, StoreSet stores, ReleaseSettings release, NameRules names)
+    {
+        if (rule.PlacedIn is not [_, ..])
+            return null;
+        var placement = new Placement { Stores = Placement.TextOf(rule.PlacedIn) };
+        var file = release.ForPaths([rule.Path], new InodeState { Ino = 0, Mode = 0 }, names);
+        return (file with { Placement = placement }).FindConflict(stores);
     }
 
     /// <summary>Whether the volume has the directory of a rule, by the name rules that all archivers share.</summary>

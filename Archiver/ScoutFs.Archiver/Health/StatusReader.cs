@@ -85,7 +85,7 @@ internal sealed class StatusReader(IArchiveVolume volume, ArchiveView store, Tim
             IdleQuotaRules = [.. idle.Where(rule => !rule.IsOwn).Select(rule => rule.Message)],
             PolicyProblems =
             [
-                .. await PolicyCheck.ListProblemsAsync(volume, release, cancellationToken),
+                .. await PolicyCheck.ListProblemsAsync(volume, store.Set, release, cancellationToken),
                 .. idle.Where(rule => rule.IsOwn).Select(rule => new Problem("quota-uncounted", rule.Message)),
             ],
             Forwarders = forwarders,

@@ -22,7 +22,7 @@ internal static class FormatUpgrade
     public static async Task<bool> RunAsync(ArchiveView store, TimeProvider time, CancellationToken cancellationToken)
     {
         var mark = await StoreMark.ReadAsync(store, cancellationToken);
-        if (mark.Format == StoreMark.CurrentFormat)
+        if (mark.Format >= StoreMark.CurrentFormat)
             return false;
         var volumes = await store.ListVolumesAsync(cancellationToken);
         bool isOnline = mark.Format >= StoreMark.ProofFormat;
@@ -48,6 +48,27 @@ internal static class FormatUpgrade
             await one.FlushAsync(cancellationToken);
         }
 
+        return true;
+    }
+
+    /// <summary>Gives it the format for rules about stores and retention, which other programs would ignore.</summary>
+    /// <returns>False: it had that format already.</returns>
+    /// <exception cref="StoreException">Its format is before 5, or an older archiver is running.</exception>
+    public static async Task<bool> AllowPlacementAsync(ArchiveView store, CancellationToken cancellationToken)
+    {
+        var mark = await StoreMark.ReadAsync(store, cancellationToken);
+        if (mark.Format >= StoreMark.PlacementFormat)
+            return false;
+        string need = "Rules about stores or retention need archive format 6";
+        if (mark.Format < StoreMark.CurrentFormat)
+            throw new StoreException($"{need}. Run \"scoutfs-archiver upgrade\" first.");
+        var volumes = await store.ListVolumesAsync(cancellationToken);
+        if (await MoverGroup.FindRunningAsync(
+            store, volumes, store.Set.Time, cancellationToken, StoreMark.PlacementFormat) is [_, ..] older)
+            throw new StoreException($"{need}. Upgrade or stop the older archivers: {string.Join(", ", older)}.");
+
+        // Replication passes it on before any record.
+        await (mark with { Format = StoreMark.PlacementFormat }).WriteAsync(store, cancellationToken);
         return true;
     }
 

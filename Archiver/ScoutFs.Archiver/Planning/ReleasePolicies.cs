@@ -36,12 +36,11 @@ internal static class ReleasePolicies
     {
         var policy = await volume.GetPolicyAsync(isFresh: false, cancellationToken);
         settings = settings.With(policy);
-        return policy.Fault is not null ? settings with { WhyKept = policy.Fault }
-            : settings.Policies.Count == 0 ? settings
-            : settings.ForPaths(
-                await volume.ListPathsAsync(file.Ino, cancellationToken),
-                file,
-                (await volume.GetNamesAsync(cancellationToken)).Shared);
+        if (policy.Fault is not null || settings.Policies.Count == 0)
+            return policy.Fault is null ? settings : settings with { WhyKept = policy.Fault };
+        var paths = await volume.ListPathsAsync(file.Ino, cancellationToken);
+        var names = (await volume.GetNamesAsync(cancellationToken)).Shared;
+        return settings.ForPaths(paths, file, names) with { Placement = Placements.Of(policy, paths, file, names) };
     }
 
     /// <summary>Adds the rules of a volume.</summary>
@@ -61,15 +60,18 @@ internal static class ReleasePolicies
                    && policy.Patterns?.Any(pattern => rules.Matches(name, pattern)) != false
                    && !(file.Size <= policy.LargerThan || file.Size >= policy.SmallerThan)
                    && (policy.Owner ?? file.Uid) == file.Uid
-               orderby policy.Path.AsSpan().Count('/'),
-                   NameRules.Exact.StartsWith(path, policy.Path),
-                   new object?[] { policy.Patterns, policy.LargerThan, policy.SmallerThan, policy.Owner }
-                       .Count(condition => condition is not null),
+               orderby RankOf(policy, path),
                    policy.IsCopied != false,
                    policy.IsReleased == false,
                    policy.ReleaseAfter ?? TimeSpan.MaxValue
                select policy;
     }
+
+    /// <summary>Those of them with the highest precedence by their directory and conditions.</summary>
+    public static IEnumerable<DirectoryPolicy> Deciding(
+        this IEnumerable<DirectoryPolicy> policies, string path, InodeState file, NameRules rules) =>
+        policies.Matching(path, file, rules).GroupBy(policy => RankOf(policy, "/" + path.TrimStart('/')))
+            .TakeLast(1).SelectMany(same => same);
 
     /// <summary>The rule that excludes a file, which requires one for each hard link; null: there is none.</summary>
     public static DirectoryPolicy? FindExclusion(
@@ -92,6 +94,7 @@ internal static class ReleasePolicies
                 ? one.ReleaseAfter
                 : other.ReleaseAfter,
             Copies = Math.Max(one.Copies, other.Copies),
+            StatedCopies = Math.Max(one.StatedCopies, other.StatedCopies),
             Stores = [.. one.Stores.Union(other.Stores)],
             MinAge = one.MinAge > other.MinAge ? one.MinAge : other.MinAge,
             MinSize = Math.Max(one.MinSize, other.MinSize),
@@ -112,6 +115,12 @@ internal static class ReleasePolicies
         Policies = [.. settings.Policies.Select(policy => policy with { MinAge = null })],
     };
 
+    private static (int, bool, int) RankOf(DirectoryPolicy policy, string path) => (
+        policy.Path.AsSpan().Count('/'),
+        NameRules.Exact.StartsWith(path, policy.Path),
+        new object?[] { policy.Patterns, policy.LargerThan, policy.SmallerThan, policy.Owner }
+            .Count(condition => condition is not null));
+
     private static ReleaseSettings Apply(ReleaseSettings above, DirectoryPolicy policy) => above with
     {
         WhyKept = policy.IsReleased switch
@@ -123,6 +132,7 @@ internal static class ReleasePolicies
         },
         ReleaseAfter = policy.IsReleased is null ? above.ReleaseAfter : policy.ReleaseAfter,
         Copies = policy.Copies ?? above.Copies,
+        StatedCopies = policy.Copies is null ? above.StatedCopies : policy.StatedCopies,
         Stores = policy.Stores ?? above.Stores,
         MinAge = policy.MinAge ?? above.MinAge,
         MinSize = policy.MinSize ?? above.MinSize,

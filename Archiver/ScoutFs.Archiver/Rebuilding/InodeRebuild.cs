@@ -66,7 +66,10 @@ internal sealed class InodeRebuild(
         if (record.Copy is { } copy && !await _presence.IsThereAsync(copy, cancellationToken))
         {
             result.Fail();
-            report($"{Path()} cannot be read: {copy.Key} is missing or truncated. Restore that object from a backup.");
+            var stores = contents.Store.Set.All.Where(store => store.IsReadable).Select(store => store.Label.Name);
+            report(record.Placement?.Stores is { } placed && !placed.Split(' ').Intersect(stores).Any()
+                ? $"{Path()} cannot be read: its rule keeps it in other stores ({placed}). Configure one of them."
+                : $"{Path()} cannot be read: {copy.Key} is missing or truncated. Restore that object from a backup.");
             contents.Store.Set.Damage.Note(DamageLedger.LostFiles);
         }
 

@@ -75,7 +75,8 @@ internal sealed class InodeRestorer(IArchiveVolume volume, ContentsArchive conte
         {
             var tag = new FileTag { Copy = record.Copy, Used = record.Mtime.Seconds, IsBorrowed = IsBorrowing };
             var faults = await volume.SetTagsAsync(
-                [new TagChange(ino, tag with { DataSeq = seq }, null, null)], cancellationToken);
+                [new TagChange(ino, tag with { DataSeq = seq, Placement = record.Placement }, null, null)],
+                cancellationToken);
             if (faults.TryGetValue(ino, out var fault))
                 throw fault;
         }

@@ -7,6 +7,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Settings;
@@ -44,6 +45,7 @@ internal sealed class ReleaseGate(
     /// <summary>Checks copies until enough are verified. Bad ones are repaired, for next time.</summary>
     /// <param name="ino">The file.</param>
     /// <param name="copy">Its copy.</param>
+    /// <param name="recorded">The placement that replication knows.</param>
     /// <param name="policy">The settings for that file.</param>
     /// <param name="report">Receives a message for each bad copy, worded to follow the file's name.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
@@ -51,36 +53,41 @@ internal sealed class ReleaseGate(
     public async Task<string?> WhyNotReleaseAsync(
         ulong ino,
         CopyRecord copy,
+        Placement? recorded,
         ReleaseSettings policy,
         Func<string, Task> report,
         CancellationToken cancellationToken)
     {
+        if (policy.FindConflict(_check.Stores) is { } conflict)
+            return conflict;
+        int required = policy.RequiredCopies(_check.Stores);
+        var placed = _check.Stores.Holding(policy.Placement).ToList();
         var behind = await LazyInitializer.EnsureInitialized(ref _behind, () => new(FindBehindAsync))
             .GetAsync(cancellationToken);
-        var available = _check.Available.ToList();
+        var available = _check.Available.Intersect(placed).ToList();
 
         // Check the stores that are most likely to fail first, to avoid needless reads.
-        var left = new Queue<ArchiveStore>(_check.Stores.All.OrderBy(store =>
+        var left = new Queue<ArchiveStore>(placed.OrderBy(store =>
             !available.Contains(store) ? 0
-            : policy.Copies < available.Count && !IsNamed(store) ? 3
+            : required < available.Count && !IsNamed(store) ? 3
             : behind.ContainsKey(store) ? 1
             : 2));
         var (good, obstacles) = (0, ReleaseObstacles.None);
-        while ((good < policy.Copies || left.Any(IsNamed)) && left.TryDequeue(out var store))
+        while ((good < required || left.Any(IsNamed)) && left.TryDequeue(out var store))
         {
             if (await WhyNotCountAsync(store) is not { } reason)
             {
                 good++;
             }
-            else if (IsNamed(store) || good + left.Count < policy.Copies)
+            else if (IsNamed(store) || good + left.Count < required)
             {
                 _ = Interlocked.Or(ref _obstacles, (int)obstacles);
                 return reason;
             }
         }
 
-        if (good < Math.Max(policy.Copies, 1))
-            return $"It needs {policy.Copies} copies, and there are fewer stores.";
+        if (good < Math.Max(required, 1))
+            return $"It needs {required} copies, and there are fewer stores.";
         _verified[(ino, copy.Sha256)] = true;
         return null;
 
@@ -110,12 +117,21 @@ internal sealed class ReleaseGate(
                     $"It needs a copy in the store \"{store.Label.Name}\", which is unavailable: {found.Message}");
             }
 
+
+            // A wider rule has not reached its record yet.
+            if (!Placement.Includes(recorded, store.Label))
+            {
+                _ = await _check.RepairAsync(store, copy, cancellationToken);
+                return Delay(ReleaseObstacles.Replication, waiting);
+            }
+
             if (behind.ContainsKey(store) && !await contents.ForStore(store).IsThereAsync(copy, cancellationToken))
                 return Delay(ReleaseObstacles.Replication, waiting);
 
             // Other stores may have the same damage.
             var findings = new List<CopyFinding> { found };
-            foreach (var other in _check.Available.Except(behind.Keys).Where(other => other != store))
+            foreach (var other in _check.Available.Intersect(_check.Stores.Holding(recorded))
+                .Except([store, .. behind.Keys]))
                 findings.Add(await _sparing.InspectAsync(other, copy, isQuick: false, cancellationToken));
             var repair = new CopyRepair(volume, backlog.Number, contents);
             var (faults, _) = await repair.RepairAsync(_check, ino, copy, findings, cancellationToken);
@@ -125,11 +141,11 @@ internal sealed class ReleaseGate(
         }
     }
 
-    /// <summary>Reads the copy of a corrupt file in all stores. One good copy allows its release.</summary>
+    /// <summary>Reads the copy of a corrupt file in its stores. One good copy allows its release.</summary>
     public async Task<IReadOnlyList<CopyFinding>> InspectForCorruptAsync(
-        ulong ino, CopyRecord copy, CancellationToken cancellationToken)
+        ulong ino, CopyRecord copy, Placement? placement, CancellationToken cancellationToken)
     {
-        var findings = await _check.InspectAsync(copy, isQuick: false, cancellationToken);
+        var findings = await _check.InspectAsync(copy, placement, isQuick: false, cancellationToken);
         findings = await findings.ToAsyncEnumerable().Select(async (found, end) =>
             found.State == CopyState.Good ? await _check.VouchAsync(found.Store, copy, end) : found)
             .ToListAsync(cancellationToken);

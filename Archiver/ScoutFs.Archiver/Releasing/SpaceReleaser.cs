@@ -452,12 +452,14 @@ internal sealed class SpaceReleaser(
         // Checked last: a file may have been pinned, moved or given a rule while its copies were being verified.
         _ = await volume.GetPolicyAsync(isFresh: true, cancellationToken);
         var latest = await volume.DescribeAsync(releases.Keys, cancellationToken);
+        var verified = plans.ToLookup(plan => plan.Release.Inode.Ino, plan => plan.Policy.Placement?.Stores);
         var kept = await KeptFiles.FindAsync(volume, latest, cancellationToken);
         foreach (var file in latest)
         {
             if (kept.ContainsKey(file.Inode.Ino) || IsHeld(file.Inode.Ino)
                 || await FindPolicyAsync(file.Inode, cancellationToken) is not { WhyKept: null } policy
-                || (settings is { IsOnlyDue: true } && policy.ReleaseAfter is null))
+                || (settings is { IsOnlyDue: true } && policy.ReleaseAfter is null)
+                || !verified[file.Inode.Ino].Contains(policy.Placement?.Stores))
                 _ = releases.Remove(file.Inode.Ino);
         }
 
@@ -553,14 +555,15 @@ internal sealed class SpaceReleaser(
             return null;
         }
 
-        return (new FileRelease(inode, tag!.Copy!, found.Released, attribute, policy.KeptBlocks), policy);
+        var release = new FileRelease(inode, tag!.Copy!, found.Released, attribute, policy.KeptBlocks);
+        return (release with { Placement = tag.Placement }, policy);
     }
 
     private async Task<bool> HasCopiesAsync(
         FileRelease release, ReleaseSettings policy, ReleaseGate gate, CancellationToken cancellationToken)
     {
         ulong ino = release.Inode.Ino;
-        if (await gate.WhyNotReleaseAsync(ino, release.Copy, policy, WarnFaultAsync, cancellationToken)
+        if (await gate.WhyNotReleaseAsync(ino, release.Copy, release.Placement, policy, WarnFaultAsync, cancellationToken)
             is not { } reason)
             return true;
         _lackingCopies.Add(ino);

@@ -102,12 +102,13 @@ internal sealed class CopyCheck
             return found with { LacksEvidence = true };
         }, cancellationToken);
 
-    /// <summary>Checks a copy in all available stores; with several, also the index of its container.</summary>
+    /// <summary>Checks a copy in the available stores of its placement; with several stores, also the index of its
+    /// container.</summary>
     public async Task<IReadOnlyList<CopyFinding>> InspectAsync(
-        CopyRecord copy, bool isQuick, CancellationToken cancellationToken)
+        CopyRecord copy, Placement? placement, bool isQuick, CancellationToken cancellationToken)
     {
         var findings = new List<CopyFinding>();
-        foreach (var store in Available)
+        foreach (var store in Available.Intersect(Stores.Holding(placement)))
         {
             var finding = await InspectAsync(store, copy, isQuick, cancellationToken);
             if (finding.State == CopyState.Good && copy.IsMember && Stores.All.Count > 1

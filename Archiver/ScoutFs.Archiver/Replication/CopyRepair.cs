@@ -46,7 +46,8 @@ internal sealed class CopyRepair(IArchiveVolume volume, ulong fsid, ContentsArch
                 await ArchiveAccess.RequireAsync(volume, contents.Store, cancellationToken);
                 if ((await VolumeEpoch.FindAsync(volume, contents.Store, cancellationToken)).Number != number)
                     break;
-                var findings = await check.InspectAsync(copy, isQuick: false, cancellationToken);
+                var placement = await FindPlacementAsync(ino, copy);
+                var findings = await check.InspectAsync(copy, placement, isQuick: false, cancellationToken);
                 foreach (var (message, _) in (await repair.RepairAsync(
                     check, ino, copy, findings, cancellationToken)).Faults)
                     report($"{await volume.NameAsync(ino, cancellationToken)}: {message}");
@@ -59,6 +60,13 @@ internal sealed class CopyRepair(IArchiveVolume volume, ulong fsid, ContentsArch
         {
             await ledger.SaveAsync(volume, number, CancellationToken.None);
         }
+
+        // The scrub repairs the further copies of an earlier version.
+        async Task<Placement?> FindPlacementAsync(ulong ino, CopyRecord copy) =>
+            !await StoreMark.HasPlacementAsync(contents.Store, cancellationToken) ? null
+            : await volume.PeekEachAsync([ino], null, cancellationToken) is [{ Tag: { } tag }]
+                && tag.Copy?.Key == copy.Key ? tag.Placement
+            : new Placement { Stores = "" };
     }
 
     /// <summary>Repairs what a check has found.</summary>
@@ -83,7 +91,7 @@ internal sealed class CopyRepair(IArchiveVolume volume, ulong fsid, ContentsArch
         }
 
         if (faults is [] && left is not [] && left.TrueForAll(one => one.Repair.State == CopyState.Bad)
-            && await IsAbandonedAsync(check, ino, copy, left.Count, cancellation))
+            && await IsAbandonedAsync(check, ino, copy, cancellation))
             return ([], copy);
 
         // The online file does not help a store that fails to take a copy which the first store has.
@@ -142,11 +150,10 @@ internal sealed class CopyRepair(IArchiveVolume volume, ulong fsid, ContentsArch
     private static bool IsEarlier(CopyRecord copy, InodeDescription file) => file.Inode.DataVersion != copy.Version
         && (file.Inode.OfflineBlocks == 0 || OfflineCopy.Of(file)?.Version > copy.Version);
 
-    private async Task<bool> IsAbandonedAsync(
-        CopyCheck check, ulong ino, CopyRecord copy, int badCount, CancellationToken end)
+    private async Task<bool> IsAbandonedAsync(CopyCheck check, ulong ino, CopyRecord copy, CancellationToken end)
     {
         bool isNoted = await AbandonedCopies.ContainsAsync(check.Available, fsid, ino, copy, end);
-        if (!(isNoted || (AcceptsLoss && badCount == check.Stores.All.Count))
+        if (!(isNoted || (AcceptsLoss && check.Unavailable.Count == 0))
             || (await volume.DescribeAsync([ino], end) is [var file] && !IsEarlier(copy, file)))
             return false;
         if (!isNoted)

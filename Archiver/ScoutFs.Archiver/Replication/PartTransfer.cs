@@ -16,7 +16,7 @@ using ScoutFs.Archiver.Volumes;
 namespace ScoutFs.Archiver.Replication;
 
 /// <summary>Copies a catalogue part into a store, after the file data that it names. Thread-safe.</summary>
-/// <remarks>So a store that has a part has its data, except for data that no store had intact.</remarks>
+/// <remarks>So a store that has a part has its share of the data, except for data that no store had intact.</remarks>
 internal sealed class PartTransfer(
     IArchiveVolume volume, ulong ownFsid, ContentsArchive contents, ArchiveSettings settings, Action<string> report)
 {
@@ -115,13 +115,18 @@ internal sealed class PartTransfer(
         string part,
         ArchiveStore target,
         IReadOnlyList<string> replaced,
-        CancellationToken cancellationToken) =>
-        CatalogueReplicas.CompareAsync(source, part, target, replaced, cancellationToken).SelectMany(inode =>
-            inode.Records.Select(record => record.Copy).Except(inode.Known.Select(record => record.Copy))
-                .OfType<CopyRecord>()
+        CancellationToken cancellationToken)
+    {
+        return CatalogueReplicas.CompareAsync(source, part, target, replaced, cancellationToken).SelectMany(inode =>
+            ListWanted(inode.Records).Except(ListWanted(inode.Known))
                 .Where(copy => StoreKeys.IsOfContents(copy.Key))
                 .Select(copy =>
                     (inode.Records[0].Ino, copy, inode.Records[^1].Links is [var link, ..] ? link.Directory : 0)));
+
+        IEnumerable<CopyRecord> ListWanted(IReadOnlyList<InodeRecord> records) =>
+            records.Select(record => record.Copy).OfType<CopyRecord>()
+                .Where(copy => Placement.Includes(Placement.Of(records, copy), target.Label));
+    }
 
     // A slow cleaning or merge brings back records that a faster cleaning has dropped, together with their copies. The
     // part of that cleaning has a later state of the inode, and does not name the copy.

@@ -135,6 +135,8 @@ internal sealed class ReplicaCleaner(ArchiveStore replica, ulong fsid, TimeProvi
         string successor = ContainerKey.WithGeneration(current.Key, 0);
         if (successor == recorded && string.CompareOrdinal(current.Key, key) <= 0)
             return false;
+        if (successor != recorded && !await MayTakeAsync(current.Key, cancellationToken))
+            return false;
         if (!_copied.TryGetValue(current.Key, out bool isIntact))
         {
             isIntact = await new ContainerTransfer(replica, successor, readsBack: true)
@@ -149,6 +151,14 @@ internal sealed class ReplicaCleaner(ArchiveStore replica, ulong fsid, TimeProvi
         await replica.FlushAsync(cancellationToken);
         return await _containers.ReadForwardAsync(recorded, cancellationToken) == successor;
     }
+
+    // A merged container must not bring files that rules keep out of this store. Its sources then stay.
+    private async Task<bool> MayTakeAsync(string merged, CancellationToken end) =>
+        _copied.ContainsKey(merged) || !await StoreMark.HasPlacementAsync(_first, end)
+        || await replica.FindLengthAsync(merged, end) is not null
+        || await (await ContainerTransfer.FindIndexAsync(_first, merged, end) ?? []).Select(member => member.Origin!)
+            .Distinct().ToAsyncEnumerable()
+            .AllAsync(async (origin, token) => await _containers.FindCurrentAsync(origin, token) is not null, end);
 
     // Whether records name an origin of a merged container that its successor lacks, or its index cannot tell.
     private async Task<bool> HasNamedOriginAsync(

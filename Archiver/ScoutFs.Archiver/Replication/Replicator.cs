@@ -19,7 +19,7 @@ using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Replication;
 
-/// <summary>Makes all stores of an archive equal. Thread-safe; several processes may run it at a time.</summary>
+/// <summary>Brings the stores of an archive up to date. Thread-safe; several processes may run it at a time.</summary>
 /// <remarks>
 /// <para>It keeps no position: the work is the difference between two lists of catalogue parts. A part that only the
 /// first store has is new. A part that only another store has was either replaced, and has a tombstone, or was lost,

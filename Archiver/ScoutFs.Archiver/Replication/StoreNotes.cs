@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
@@ -25,7 +26,14 @@ internal static class StoreNotes
 
         // Before the clock log, from which a missing start would be estimated.
         await new HistoryCoverage(source, fsid).CopyToAsync(target, cancellationToken);
-        string[] changing = [ArchiveKeys.Quota(fsid), ArchiveKeys.Clock(fsid)];
+        List<string> changing = [ArchiveKeys.Quota(fsid), ArchiveKeys.Clock(fsid)];
+        if (mark.Format >= StoreMark.PlacementFormat)
+        {
+            string folder = ObjectKind.RuleClock.PrefixOf(fsid);
+            var periods = await source.ListNumbersAsync<int>(folder, cancellationToken);
+            changing.AddRange(periods.Select(days => $"{folder}{days}"));
+        }
+
         var keys = (await VolumeRecord.ListHeirsAsync(source, fsid, cancellationToken))
             .Select(heir => VolumeRecord.KeyOfHeir(fsid, heir))
             .Append(VolumeRecord.KeyOf(fsid))

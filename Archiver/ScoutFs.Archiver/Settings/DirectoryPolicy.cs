@@ -37,8 +37,22 @@ internal sealed record DirectoryPolicy(string Path)
     /// <summary>See <see cref="ReleaseSettings.ReleaseAfter"/>. It counts only with <see cref="IsReleased"/>.</summary>
     public TimeSpan? ReleaseAfter { get; init; }
 
+    /// <summary>The stores that get copies of its files; none: all.</summary>
+    public IReadOnlyList<string>? PlacedIn { get; init; }
+
+    /// <summary>For how many days deleted and overwritten files are kept.</summary>
+    public int? KeepDays { get; init; }
+
+    /// <summary>It has one of these two settings.</summary>
+    [JsonIgnore]
+    public bool IsPlacing => PlacedIn is not null || KeepDays is not null;
+
     /// <summary>See <see cref="ReleaseSettings.Copies"/>.</summary>
     public int? Copies { get; init; }
+
+    /// <summary>See <see cref="ReleaseSettings.StatedCopies"/>. It counts only with <see cref="Copies"/>.</summary>
+    [JsonIgnore]
+    public int StatedCopies { get; init; }
 
     /// <summary>See <see cref="ReleaseSettings.Stores"/>.</summary>
     public IReadOnlyList<string>? Stores { get; init; }

@@ -18,6 +18,7 @@ internal static class PolicyConfiguration
             {
                 IsReleased = Has("release") ? reader.Choice($"{key}:release", ("true", true), ("false", false)) : null,
                 Copies = ReadCopies(reader, key, stores.Count),
+                StatedCopies = ReadStatedCopies(reader, key),
                 Stores = ReadStores(reader, key, stores),
                 MinAge = Has("minAgeHours")
                     ? TimeSpan.FromHours(reader.Number($"{key}:minAgeHours", 0, 876_000))
@@ -35,6 +36,7 @@ internal static class PolicyConfiguration
         return release with
         {
             Copies = ReadCopies(reader, "release", stores.Count) ?? stores.Count,
+            StatedCopies = ReadStatedCopies(reader, "release"),
             Stores = ReadStores(reader, "release", stores) ?? [],
             Policies = policies,
         };
@@ -51,6 +53,9 @@ internal static class PolicyConfiguration
             ? throw reader.Refusal(key, "it must be a directory without wildcards, in a file saved as UTF-8")
             : path.TrimEnd('/') + "/";
     }
+
+    private static int ReadStatedCopies(SettingsReader reader, string group) =>
+        int.TryParse(reader.Text($"{group}:copies", ""), provider: null, out int copies) ? copies : 0;
 
     private static int? ReadCopies(SettingsReader reader, string group, int storeCount)
     {

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using ScoutFs.Archiver.Format;
 
 namespace ScoutFs.Archiver.Settings;
 
@@ -28,6 +29,9 @@ internal sealed record ReleaseSettings(
     /// <summary>How many stores must have a verified copy.</summary>
     public int Copies { get; init; } = 1;
 
+    /// <summary>The same if it was given as a number, which no rule lowers; 0 for "all".</summary>
+    public int StatedCopies { get; init; }
+
     /// <summary>Names of stores that must be among them.</summary>
     public IReadOnlyList<string> Stores { get; init; } = [];
 
@@ -43,4 +47,7 @@ internal sealed record ReleaseSettings(
 
     /// <summary>In the settings for one file: why a policy forbids its release.</summary>
     public string? WhyKept { get; init; }
+
+    /// <summary>In the settings for one file: what the rules ask for now.</summary>
+    public Placement? Placement { get; init; }
 }

@@ -228,7 +228,7 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
             HasEnded = hasEnded,
             Replicates = true,
             Counts = true,
-            Format = StoreMark.CurrentFormat,
+            Format = StoreMark.PlacementFormat,
             Time = time.GetUtcNow().ToUnixTimeSeconds(),
             Host = store.Set.Process.Host,
             MountId = MountId,

@@ -10,7 +10,8 @@ using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.StoreSets;
 
-/// <summary>The stores of an archive. Each holds the same keys and is a complete archive. Thread-safe.</summary>
+/// <summary>The stores of an archive. Each holds the whole catalogue, and the copies that their
+/// <see cref="Placement"/> gives it. Thread-safe.</summary>
 /// <remarks>Code that works on one store is given <see cref="First"/>, and finds the others with
 /// <see cref="ArchiveView.Set"/>.</remarks>
 internal sealed class StoreSet : IDisposable
@@ -117,6 +118,10 @@ internal sealed class StoreSet : IDisposable
             return await StoreMark.ReadAsync(store, cancellationToken);
         }
     }
+
+    /// <summary>The stores that should have a copy.</summary>
+    public IEnumerable<ArchiveStore> Holding(Placement? placement) =>
+        All.Where(store => Placement.Includes(placement, store.Label));
 
     /// <inheritdoc cref="CopyEvidence.SaveAsync"/>
     public Task SaveEvidenceAsync(CancellationToken cancellationToken) => Task.WhenAll(

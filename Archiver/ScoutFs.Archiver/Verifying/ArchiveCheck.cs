@@ -204,13 +204,13 @@ internal sealed class ArchiveCheck(
                     var replaced = await InodeRecords.ListReplacedAsync(volume, catalogue.Current, cancellationToken);
                     foreach (var old in catalogue.Current.Select(one => one.Copy).Except(
                         [null, last.Copy, .. replaced]))
-                        await CheckEarlierAsync(last.Ino, old!, cancellationToken);
+                        await CheckEarlierAsync(catalogue.Current, old!, cancellationToken);
                 }
 
                 if (files.ContainsKey(last.Ino))
                     recorded[last.Ino] = last;
                 else if (last.Copy is { } copy)
-                    await CheckEarlierAsync(last.Ino, copy, cancellationToken);
+                    await CheckEarlierAsync([last], copy, cancellationToken);
                 if (_earlier.Count > badCount && !files.ContainsKey(last.Ino)
                     && catalogue.Current.SelectMany(record => record.Links).LastOrDefault() is { } link)
                     _deletedNames[last.Ino] = $" (\"{RecordText.Decode(link.Name)}\")";
@@ -338,9 +338,9 @@ internal sealed class ArchiveCheck(
         if (last?.Copy is { } other && other.Key != copy?.Key)
         {
             if (other.Version == copy?.Version)
-                hasOther = !(await CheckCopyAsync(inode.Ino, other, isRecorded: true, cancellationToken)).IsLost;
+                hasOther = !(await CheckCopyAsync(other, isRecorded: true)).IsLost;
             else
-                await CheckEarlierAsync(inode.Ino, other, cancellationToken);
+                await CheckEarlierAsync([last], other, cancellationToken);
         }
 
         if (inode.OfflineBlocks > 0 && copy is null)
@@ -350,8 +350,7 @@ internal sealed class ArchiveCheck(
         if (file.IsDamaged || await IsCorruptAsync(file, data, cancellationToken))
         {
             await ReportAsync(inode.Ino, file.IsDamaged ? plan.Reason : DataComparer.CorruptReason, cancellationToken);
-            bool isGone = copy is null
-                || (await CheckCopyAsync(inode.Ino, copy, last?.Copy == copy, cancellationToken)).IsLost;
+            bool isGone = copy is null || (await CheckCopyAsync(copy, last?.Copy == copy)).IsLost;
             if (inode.OfflineBlocks > 0 && isGone)
                 await NoteLostFileAsync(cancellationToken);
             return null;
@@ -364,7 +363,7 @@ internal sealed class ArchiveCheck(
         bool isLost = false;
         if (copy is not null)
         {
-            (var current, isLost) = await CheckCopyAsync(inode.Ino, copy, isRecorded, cancellationToken);
+            (var current, isLost) = await CheckCopyAsync(copy, isRecorded);
             record = record with { Copy = current };
         }
 
@@ -407,6 +406,14 @@ internal sealed class ArchiveCheck(
             Seq = Math.Max(Math.Min(inode.MetaSeq, _committedSeq), last?.Seq ?? 0),
             Time = Math.Max(record.Time, (last?.Time ?? 0) + 1),
         };
+
+        // Returns the copy that the file has afterwards. One that the catalogue lacks has not been replicated.
+        async Task<(CopyRecord Copy, bool IsLost)> CheckCopyAsync(CopyRecord one, bool isRecorded)
+        {
+            var placement = last?.Copy?.Key == one.Key ? last.Placement : tag?.Placement;
+            var findings = await InspectAsync(one, placement, isRecorded, cancellationToken);
+            return await RepairAsync(inode.Ino, one, findings, cancellationToken);
+        }
     }
 
     private async Task<bool> IsCorruptAsync(
@@ -427,15 +434,12 @@ internal sealed class ArchiveCheck(
         }
     }
 
-    // Returns the copy that the file has afterwards. One that the catalogue lacks has not been replicated.
-    private async Task<(CopyRecord Copy, bool IsLost)> CheckCopyAsync(
-        ulong ino, CopyRecord copy, bool isRecorded, CancellationToken cancellationToken) =>
-        await RepairAsync(ino, copy, await InspectAsync(copy, isRecorded, cancellationToken), cancellationToken);
-
     // The file no longer has this data, so a cleaning may have deleted the copy since the catalogue was read.
-    private async Task CheckEarlierAsync(ulong ino, CopyRecord copy, CancellationToken cancellationToken)
+    private async Task CheckEarlierAsync(
+        IReadOnlyList<InodeRecord> records, CopyRecord copy, CancellationToken cancellationToken)
     {
-        var findings = await InspectAsync(copy, isRecorded: true, cancellationToken);
+        ulong ino = records[0].Ino;
+        var findings = await InspectAsync(copy, Placement.Of(records, copy), isRecorded: true, cancellationToken);
         if (findings.Any(found => found.IsFault))
             _earlier[(ino, copy)] = findings;
 
@@ -468,10 +472,10 @@ internal sealed class ArchiveCheck(
     }
 
     private async Task<IReadOnlyList<CopyFinding>> InspectAsync(
-        CopyRecord copy, bool isRecorded, CancellationToken cancellationToken)
+        CopyRecord copy, Placement? placement, bool isRecorded, CancellationToken cancellationToken)
     {
         var findings = isRecorded && Replicator is not null
-            ? await _copies!.InspectAsync(copy, IsQuick, cancellationToken)
+            ? await _copies!.InspectAsync(copy, placement, IsQuick, cancellationToken)
             : [await _copies!.InspectAsync(_copies.Stores.First, copy, IsQuick, cancellationToken)];
         _ = Interlocked.Add(ref _copyCount, findings.Count);
         _ = Interlocked.Add(ref _coldCount, findings.Count(found => found.State == CopyState.Cold));

@@ -244,7 +244,7 @@ internal sealed class Scrubber(
         var replaced = await InodeRecords.ListReplacedAsync(volume, records, cancellation);
         foreach (var copy in records.Reverse().Select(record => record.Copy).OfType<CopyRecord>().Except(replaced))
         {
-            var findings = await check.InspectAsync(copy, isQuick: false, cancellation);
+            var findings = await check.InspectAsync(copy, Placement.Of(records, copy), isQuick: false, cancellation);
             if (findings.Any(found => found.IsFault))
             {
                 // Cleaning may have deleted the copy, after replacing the parts.

@@ -11,6 +11,9 @@ namespace ScoutFs.Archiver.Volumes;
 internal sealed record FileRelease(
     InodeState Inode, CopyRecord Copy, CopyRecord? Earlier, string Indexed, ulong KeptBlocks = 0)
 {
+    /// <summary>The placement in its tag.</summary>
+    public Placement? Placement { get; init; }
+
     /// <summary>The blocks that become free; more if the kept range has holes.</summary>
     public ulong FreedBlocks => Inode.OnlineBlocks - KeptBlocks;
 }

@@ -44,6 +44,9 @@ internal sealed record VolumePolicy
     /// <summary>Whether a rule releases files after an age.</summary>
     public bool HasTimedRules => Rules.Any(rule => rule.ReleaseAfter is not null);
 
+    /// <summary>Whether a rule names stores or a retention.</summary>
+    public bool HasPlacingRules => Rules.Any(rule => rule.IsPlacing);
+
     /// <summary>The xattr of a rule.</summary>
     public static string XattrOf(string rule) => RulePrefix + rule;
 
@@ -65,7 +68,8 @@ internal sealed record VolumePolicy
         return root is [{ Xattrs: var xattrs }] ? Parse(xattrs) : new VolumePolicy { Fault = fault };
     }
 
-    private static VolumePolicy Parse(IReadOnlyDictionary<string, byte[]> xattrs)
+    /// <summary>The policy in the xattrs of a root directory.</summary>
+    public static VolumePolicy Parse(IReadOnlyDictionary<string, byte[]> xattrs)
     {
         var policy = new VolumePolicy { Counted = [.. QuotaKinds.Where(kind => xattrs.ContainsKey(XattrOf(kind)))] };
         if (int.TryParse(xattrs.GetValueOrDefault(DepthXattr), CultureInfo.InvariantCulture, out int depth))

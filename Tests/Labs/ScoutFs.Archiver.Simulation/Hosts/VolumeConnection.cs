@@ -420,7 +420,8 @@ internal sealed class VolumeConnection(Invocation command, string archive) : IAr
         file = RequireVersion(Get(file.Ino), release.Inode.DataVersion);
         command.Job.Log(EventTrace.Changes, $"release inode {file.Ino} to", release.Copy.Key);
         var copy = ManualRecovery.CopyOf(release.Copy);
-        World.Guarantees.CheckRelease(file, copy, command.Settings.Release.Copies, command.Job.StartTime);
+        int required = World.PlacedCopies?.Invoke(file) ?? command.Settings.Release.Copies;
+        World.Guarantees.CheckRelease(file, copy, required, command.Job.StartTime);
         World.Tapes?.Guarantees.CheckRelease(file, copy, command.Settings.Release.Copies);
         uint freed = file.Online & (~0u << (int)release.KeptBlocks);
         return file with

@@ -41,6 +41,9 @@ internal sealed class World
     /// <summary>Null: it has no tape store.</summary>
     public TapeSite? Tapes { get; set; }
 
+    /// <summary>How many copies the rules require for the release of a file; null: there are no rules.</summary>
+    public Func<SimInode, int>? PlacedCopies { get; set; }
+
     public Scheduler Scheduler => Site.Scheduler;
 
     public Choices Choices => Scheduler.Choices;

@@ -23,6 +23,17 @@ internal sealed class PolicyModel(SimVolume volume)
     public bool IsTimed(SimInode file) =>
         volume.PathsOf(file).All(path => ReleaseOf(file, path) is not ("never" or "when-full"));
 
+    /// <summary>The further stores that a file belongs in; null: all.</summary>
+    public string[]? StoresOf(SimInode file)
+    {
+        var lists = volume.PathsOf(file).SelectMany(path => Deciding(file, path, rule => rule.Stores is not null)
+            .Select(rule => rule.Stores!).DefaultIfEmpty("all")).ToList();
+        return lists is [] || lists.Contains("all") ? null : [.. lists.SelectMany(list => list.Split(','))];
+    }
+
+    public int KeepDaysOf(SimInode file) => volume.PathsOf(file)
+        .SelectMany(path => Deciding(file, path, rule => rule.KeepDays is not null)).Max(rule => rule.KeepDays) ?? 0;
+
     /// <summary>The rows of <c>usage</c>, as "NAME FILES BYTES RELEASED".</summary>
     public IEnumerable<string> ListUsage(string key) =>
         from file in volume.Files
@@ -66,12 +77,17 @@ internal sealed class PolicyModel(SimVolume volume)
 
         public string? Ending { get; init; }
 
+        public string? Stores { get; init; }
+
+        public int? KeepDays { get; init; }
+
         public int ConditionCount => new object?[] { Owner, LargerThan, Ending }.Count(one => one is not null);
 
         public IEnumerable<string> Arguments => new[]
         {
             ("--folder", Node.PathOf(Folder)), ("--release", Release), ("--copy", Copy), ("--owner", $"{Owner}"),
             ("--larger-than", $"{LargerThan}"), ("--pattern", Ending is null ? null : "*" + Ending),
+            ("--stores", Stores), ("--keep", KeepDays is null ? null : $"{KeepDays}d"),
         }.SelectMany(option => option.Item2 is null or "" ? [] : new[] { option.Item1, option.Item2 });
     }
 }

@@ -12,11 +12,13 @@ internal static class Installation
 {
     private const string MarkKey = "scoutfs-archive.json";
 
+    private static readonly string[] Names = ["primary", "second", "third"];
+
     /// <summary>Adds empty stores, or with a format, those that an earlier release has initialized.</summary>
     public static void Prepare(World world, Node node, int storeCount, int? format)
     {
         world.Scheduler.Log($"{storeCount} stores, format {format?.ToString(CultureInfo.InvariantCulture) ?? "new"}");
-        world.Site.Stores.AddRange(new[] { new SimStore("primary"), new SimStore("second") }.Take(storeCount));
+        world.Site.Stores.AddRange(Names.Take(storeCount).Select(name => new SimStore(name)));
         _ = world.Site.AddVolume();
         world.Guarantees.Retention = TimeSpan.FromDays(node.KeepDays ?? 30);
         if (format is null)

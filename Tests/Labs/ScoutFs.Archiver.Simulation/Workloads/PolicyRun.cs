@@ -16,8 +16,11 @@ internal sealed class PolicyRun(World world)
 {
     private const int StepCount = 14;
 
-    private readonly Node[] _nodes = [new(0, 0) { KeepDays = 1 }, new(0, 1) { KeepDays = 1 }];
+    private readonly Node[] _nodes =
+        [new(0, 0) { KeepDays = 1 }, new(0, 1) { KeepDays = 1, CleansIncrementally = true }];
+
     private PolicyModel _model = null!;
+    private PlacementModel _placement = null!;
 
     private Choices Choices => world.Choices;
 
@@ -28,8 +31,12 @@ internal sealed class PolicyRun(World world)
     public async Task RunAsync()
     {
         world.Scheduler.InlinePercent = Choices.Pick(50, 90, 98);
-        Installation.Prepare(world, _nodes[0], 1, null);
+        Installation.Prepare(world, _nodes[0], Choices.Pick(1, 2, 3, 3), null);
         _model = new PolicyModel(Volume);
+        _placement = new PlacementModel(world.Site, _model);
+        world.PlacedCopies = _placement.LeastCopiesOf;
+        var stores = new PlacementSteps(world, _model, _placement);
+        Func<Node, Task>[] rare = [stores.AgeAsync, stores.AgeAsync, stores.DropSurplusAsync, stores.ChangeStoreAsync];
         _ = await new Request(_nodes[0], "init").RunAsync(world);
         for (int count = 0; count < 5; count++)
             Write();
@@ -37,15 +44,23 @@ internal sealed class PolicyRun(World world)
         {
             var node = Choices.Pick<Node>(_nodes);
             Volume.Enter(node.Mount);
+            _placement.Sample();
             await Choices.Pick<Func<Node, Task>>(
                 ChangeAsync, ChangeAsync, ChangeAsync, SetPolicyAsync, SetPolicyAsync, ServeAsync, ServeAsync,
-                DisturbAsync, MoveDataAsync, ReleaseDueAsync)(node);
+                DisturbAsync, MoveDataAsync, ReleaseDueAsync, SetPlacementAsync, SetPlacementAsync,
+                Choices.Pick<Func<Node, Task>>(rare))(node);
+            _placement.Sample();
             await world.PassAsync(TimeSpan.FromMilliseconds(Choices.Pick(0, 20, 300, 3000, 12_000)));
+            _placement.Check();
         }
 
         await SettleAsync();
         await CheckUsageAsync();
         CheckFiles();
+        _placement.RequirePlaced(Volume.Files, "in the end");
+        _placement.Check();
+        if (Choices.Percent(30))
+            await stores.RebuildAsync(_nodes[0]);
     }
 
     private string PathOf(SimInode folder) => folder.Ino == SimVolume.Root ? "" : Volume.PathsOf(folder).First() + "/";
@@ -120,14 +135,32 @@ internal sealed class PolicyRun(World world)
         }
         else if (Choices.Percent(40) && _model.Rules.Remove(name))
         {
+            _placement.Sample();
             await RequireAsync(node, "policy", "remove", name);
         }
         else if (rule is not { Copy: "no", Folder: "/", ConditionCount: 0 })
         {
             await RequireAsync(node, ["policy", "set", name, .. rule.Arguments, "--dry-run"]);
-            await RequireAsync(node, ["policy", "set", name, .. rule.Arguments]);
             _model.Rules[name] = rule;
+            _placement.Sample();
+            await RequireAsync(node, ["policy", "set", name, .. rule.Arguments]);
         }
+    }
+
+    private async Task SetPlacementAsync(Node node)
+    {
+        string name = $"r{2 + Choices.Below(3)}";
+        string names = string.Join(',', world.Site.Stores.Where(_ => Choices.Percent(40)).Select(store => store.Name));
+        var rule = new PolicyModel.Rule("/" + PathOf(Choices.PickOrNull(Folders)!), null, null)
+        {
+            Stores = Choices.Percent(20) ? null : names == "" ? Choices.Pick("all", "primary", "primary") : names,
+            LargerThan = Choices.Percent(15) ? 1000 : null,
+            Ending = Choices.Percent(15) ? "f1" : null,
+        };
+        rule = rule with { KeepDays = rule.Stores is null || Choices.Percent(40) ? Choices.Pick(1, 3, 3650) : null };
+        _model.Rules[name] = rule;
+        _placement.Sample();
+        await RequireAsync(node, ["policy", "set", name, .. rule.Arguments]);
     }
 
     private Task ServeAsync(Node node)
@@ -185,7 +218,9 @@ internal sealed class PolicyRun(World world)
     {
         string path = Node.PathOf(new Applications(world, Volume).PickFile() ?? "");
         string verb = Choices.Pick("archive", "release", "recall");
-        _ = await new Request(node, verb, path) { MayFail = true }.RunAsync(world);
+        var online = Volume.Files.Where(file => file.Online != 0).ToList();
+        if (await new Request(node, verb, path) { MayFail = true }.RunAsync(world) is { RanAlone: true })
+            _placement.RequirePlaced(online.Where(file => Volume.Inodes[file.Ino].Online == 0), "that was released");
     }
 
     // While no file and no rule changes, nothing may be released that no rule releases.
@@ -232,6 +267,14 @@ internal sealed class PolicyRun(World world)
                 throw new ViolationException("usage does not become current", $"{usage["note"]}");
         }
 
+        var sizes = await RequireAsync(_nodes[1], "usage", "--by", "store", "--json");
+        foreach (var row in JsonNode.Parse(sizes.Job.Output[^1])!["rows"]!.AsArray())
+        {
+            var placed = Volume.Files.Where(one => HasCopy(one) && _placement.StoresOf(one).Contains($"{row!["name"]}"));
+            if ((long)row!["bytes"]! != PolicyModel.BytesOf(placed))
+                throw new ViolationException("the size of a store is wrong", $"{PolicyModel.BytesOf(placed)}; {row}");
+        }
+
         var status = await new Request(_nodes[1], "status", "--json") { MayFail = true }.RunAsync(world);
         var sums = JsonNode.Parse(status.Job.Output[^1])!;
         long uncopied = PolicyModel.BytesOf(Volume.Files.Where(file => !HasCopy(file)));
@@ -259,9 +302,5 @@ internal sealed class PolicyRun(World world)
     private string Describe(SimInode file) => $"inode {file.Ino}, {string.Join(' ', Volume.PathsOf(file))}; "
         + string.Join("; ", _model.Rules.Values.Select(rule => string.Join(' ', rule.Arguments)));
 
-    private async Task<Invocation> RequireAsync(Node node, params string[] args)
-    {
-        var command = await new Request(node, args).RunAsync(world);
-        return command.Job.ExitCode == 0 ? command : throw new ViolationException($"{args[0]} fails", $"{command}");
-    }
+    private Task<Invocation> RequireAsync(Node node, params string[] args) => new Request(node, args).RequireAsync(world);
 }

@@ -38,6 +38,13 @@ internal sealed record Request(Node Node, params string[] Args)
         int CountChanges() => world.Site.Stores.Sum(store => store.History.Count);
     }
 
+    /// <summary>The same for a command that must succeed.</summary>
+    public async Task<Invocation> RequireAsync(World world)
+    {
+        var command = await RunAsync(world);
+        return command.Job.ExitCode == 0 ? command : throw new ViolationException($"{Args[0]} fails", $"{command}");
+    }
+
     private static bool IsUndisturbed(Invocation command) => command is
     {
         RanAlone: true,

@@ -86,7 +86,7 @@ internal sealed class ColdStoreTests(bool hasContainers)
         var site = await BeginAsync("a");
         await site.DamageAsync('a', 10);
         var check = await CopyCheck.BeginAsync(site.Contents, null, None);
-        _ = await check.InspectAsync(await site.CopyOfAsync(10), isQuick: false, None);
+        _ = await check.InspectAsync(await site.CopyOfAsync(10), null, isQuick: false, None);
         site.Disks['a'].Freeze();
         _ = await site.ReleaseAsync();
         Assert.That(site.Volume.Read(10), Is.Not.Null);

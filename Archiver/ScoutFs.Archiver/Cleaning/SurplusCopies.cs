@@ -1,0 +1,159 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Deleting;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Replication;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Cleaning;
+
+/// <summary>Deletes the copies in one further store that their <see cref="Placement"/> no longer gives it. Only an
+/// administrator starts this. For one run.</summary>
+/// <remarks>Both this store's catalogue and the first store's must say so, or replication would not bring a copy back
+/// for a wider rule. The copy must count in every store of its placement.</remarks>
+internal sealed class SurplusCopies(
+    IArchiveVolume volume, ArchiveView first, ArchiveStore replica, ulong fsid, Expiry expiry, Action<Deletion>? listed)
+{
+    private const int InodesOfStep = 2000;
+
+    private readonly ContentsArchive _contents = new(volume, first.Set.First, readsBack: true);
+    private readonly ContainerStore _containers = new(replica);
+
+    // The containers with a surplus member, and whether the store has them.
+    private readonly Dictionary<string, bool> _candidates = new(StringComparer.Ordinal);
+
+    // The containers, and the objects that other inodes use, which must stay.
+    private readonly HashSet<string> _kept = new(StringComparer.Ordinal);
+    private string? _obstacle;
+
+    /// <summary>Deletes them, or in a dry run lists them.</summary>
+    public async Task DropAsync(CancellationToken cancellationToken)
+    {
+        expiry.Result.Phase = $"Looking for surplus copies in {replica.Name}";
+        _obstacle = await replica.CheckAsync(cancellationToken);
+        if (_obstacle is null && await StoreMark.HasPlacementAsync(first, cancellationToken))
+        {
+            await FindKeptAsync(cancellationToken);
+            await using var catalogue = await CatalogueSnapshot.TakeAsync(replica, fsid, cancellationToken);
+            var surplus = catalogue.ReadInodesAsync(Refuse, cancellationToken).Where(one => ListSurplus(one).Any());
+            await foreach (var inodes in surplus.Chunk(InodesOfStep))
+                await ExamineAsync(inodes, cancellationToken);
+            await FindKeptAsync(cancellationToken);
+            await DropContainersAsync(cancellationToken);
+        }
+
+        expiry.Result.KeepsSurplus |= _obstacle is not null;
+        if (_obstacle is not null)
+            expiry.Result.Remarks.Add($"Surplus copies stay in the store \"{replica.Label.Name}\". {_obstacle}");
+    }
+
+    private static void Refuse(CatalogueGap gap) => throw CatalogueCleaner.Refusal(gap);
+
+    private static IEnumerable<CopyRecord> CopiesOf(IReadOnlyList<InodeRecord> records) =>
+        records.Reverse().Select(record => record.Copy).OfType<CopyRecord>().DistinctBy(copy => copy.Key);
+
+    private IEnumerable<CopyRecord> ListSurplus(IReadOnlyList<InodeRecord> records) => CopiesOf(records).Where(copy =>
+        !Placement.Includes(Placement.Of(records, copy), replica.Label) && StoreKeys.FsidOf(copy.Key) == fsid
+        && StoreKeys.IsOfContents(copy.Key) && (copy.IsMember || ArchiveKeys.InoOf(copy.Key) == records[0].Ino));
+
+    private async Task FindKeptAsync(CancellationToken end)
+    {
+        foreach (var store in new[] { first, replica })
+        {
+            await using var catalogue = await CatalogueSnapshot.TakeAsync(store, fsid, end);
+            await foreach (var records in catalogue.ReadInodesAsync(Refuse, end))
+            {
+                _kept.UnionWith(CopiesOf(records).Except(ListSurplus(records))
+                    .Where(copy => copy.IsMember || ArchiveKeys.InoOf(copy.Key) != records[0].Ino)
+                    .Select(copy => copy.Key));
+            }
+        }
+    }
+
+    private async Task ExamineAsync(IReadOnlyList<InodeRecord>[] inodes, CancellationToken end)
+    {
+        var theirs = inodes.SelectMany(ListSurplus).Select(copy => copy.Key).ToHashSet();
+        var range = KeyRanges.Of(inodes.Select(records => records[0].Ino));
+        await using var catalogue = await CatalogueSnapshot.TakeAsync(first, fsid, range, end);
+        var copies = await catalogue.ReadInodesAsync(Refuse, end)
+            .SelectMany(ListSurplus, (records, copy) => (Copy: copy, Placement: Placement.Of(records, copy)!))
+            .Where(one => theirs.Contains(one.Copy.Key)).OrderBy(one => one.Copy.Key, StringComparer.Ordinal)
+            .ToListAsync(end);
+        var check = (await CopyCheck.BeginAsync(_contents, null, end)).SparingCold();
+        check.Expect(copies.Select(one => one.Copy));
+        foreach (var (copy, placement) in copies.Where(one => !_kept.Contains(one.Copy.Key)))
+        {
+            if (!await HasAsync(copy, end))
+                continue;
+            if (await FindObstacleAsync(check, copy, placement, end) is { } obstacle)
+                (_obstacle, _) = (obstacle, _kept.Add(copy.Key));
+            else if (!copy.IsMember)
+                await DeleteAsync(copy.Key, copy.Keys, (long)copy.Bytes, end);
+        }
+    }
+
+    private async Task<bool> HasAsync(CopyRecord copy, CancellationToken end) =>
+        !copy.IsMember ? await replica.FindLengthAsync(copy.Key, end) is not null
+        : _candidates.TryGetValue(copy.Key, out bool isThere) ? isThere
+        : _candidates[copy.Key] = await _containers.FindCurrentAsync(copy.Key, end) is not null;
+
+    private async Task<string?> FindObstacleAsync(
+        CopyCheck check, CopyRecord copy, Placement placement, CancellationToken end)
+    {
+        var stores = first.Set.Holding(placement).ToList();
+        if (placement.Stores!.Split(' ').Except(stores.Select(store => store.Label.Name)).FirstOrDefault() is { } name)
+            return $"They belong in the store \"{name}\", which the archive does not have.";
+        foreach (var store in stores.Where(_ => !first.IsDryRun))
+        {
+            if (await check.VouchAsync(store, copy, end) is { State: not CopyState.Good } found)
+                return $"{found.Message} Run \"scoutfs-archiver verify\", and repeat the command.";
+        }
+
+        return null;
+    }
+
+    private async Task DropContainersAsync(CancellationToken end)
+    {
+        var dropped = new HashSet<string>(StringComparer.Ordinal);
+        foreach (string container in _candidates.Keys.Where(key => _candidates[key] && !_kept.Contains(key)))
+        {
+            // Readers get the first of these, so it goes last.
+            foreach (string key in await _containers.ListKeysAsync(container, end).Reverse().ToListAsync(end))
+            {
+                if (await replica.FindLengthAsync(key, end) is not { } bytes || !dropped.Add(key))
+                    continue;
+                var origins = !ContainerKey.IsMerged(key) ? [container]
+                    : (await ContainerTransfer.FindIndexAsync(replica, key, end))?.Select(one => one.Origin!).ToList();
+                if (origins?.Exists(_kept.Contains) == false)
+                    await DeleteAsync(key, [key, ContainerKey.IndexOf(key)], bytes, end);
+            }
+        }
+    }
+
+    private async Task DeleteAsync(string key, IReadOnlyList<string> objects, long bytes, CancellationToken end)
+    {
+        var entry = new Deletion(Deletion.Drop, $"{key} in {replica.Label.Name}", objects, 0, bytes);
+        if (!(first.IsDryRun
+            ? await expiry.Executor.MayDeleteAsync(fsid, end)
+            : await expiry.Executor.RunAsync([entry], end, replica)))
+        {
+            _obstacle = "A restore, a clone or a rebuild may use them.";
+        }
+        else if (!first.IsDryRun && await replica.FindLengthAsync(key, end) is not null)
+        {
+            _obstacle = "It does not allow deleting them.";
+        }
+        else
+        {
+            expiry.Result.Surplus = (expiry.Result.Surplus.Count + 1, expiry.Result.Surplus.Bytes + bytes);
+            listed?.Invoke(entry);
+        }
+    }
+}
