@@ -130,7 +130,7 @@ internal static class ExplainCommand
         string folder = paths is [[_, ..] first, ..] ? $"/{first.Trim('/')}/" : "/";
         var rules = inode.IsDirectory
             ? all.Where(rule => names.StartsWith(folder, rule.Path) || names.StartsWith(rule.Path, folder))
-                .OrderByDescending(rule => rule.Path.Length)
+                .OrderByDescending(rule => ReleasePolicies.RankOf(rule, rule.Path))
             : paths.SelectMany(path => all.Matching(path, inode, names).Reverse()).Distinct();
         var lines = rules.Select(rule => RuleText.Describe(rule, owners));
         return inode.IsDirectory

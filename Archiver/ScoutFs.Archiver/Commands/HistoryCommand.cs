@@ -90,7 +90,7 @@ internal static class HistoryCommand
 
         static string RowOf(
             string time, string kind, string node, string user, string program, string size, string rest) =>
-            $"{time,-20}  {kind,-7}  {node,-10}  {user,-10}  {program,-24}  {size,9}  {rest}".TrimEnd();
+            $"{time,-20}  {kind,-7}  {node,-10}  {user,-10}  {program,-30}  {size,9}  {rest}".TrimEnd();
     }
 
     private static async Task SumAsync(IAsyncEnumerable<JournalEntry> entries, string by, int depth, bool isJson)

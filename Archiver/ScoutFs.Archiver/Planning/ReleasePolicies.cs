@@ -73,6 +73,13 @@ internal static class ReleasePolicies
         policies.Matching(path, file, rules).GroupBy(policy => RankOf(policy, "/" + path.TrimStart('/')))
             .TakeLast(1).SelectMany(same => same);
 
+    /// <summary>The precedence of a policy for a path: by its depth, its exact spelling and its conditions.</summary>
+    public static (int, bool, int) RankOf(DirectoryPolicy policy, string path) => (
+        policy.Path.AsSpan().Count('/'),
+        NameRules.Exact.StartsWith(path, policy.Path),
+        new object?[] { policy.Patterns, policy.LargerThan, policy.SmallerThan, policy.Owner }
+            .Count(condition => condition is not null));
+
     /// <summary>The rule that excludes a file, which requires one for each hard link; null: there is none.</summary>
     public static DirectoryPolicy? FindExclusion(
         this IEnumerable<DirectoryPolicy> policies, IEnumerable<string> paths, InodeState file, NameRules rules)
@@ -114,12 +121,6 @@ internal static class ReleasePolicies
         MinAge = TimeSpan.Zero,
         Policies = [.. settings.Policies.Select(policy => policy with { MinAge = null })],
     };
-
-    private static (int, bool, int) RankOf(DirectoryPolicy policy, string path) => (
-        policy.Path.AsSpan().Count('/'),
-        NameRules.Exact.StartsWith(path, policy.Path),
-        new object?[] { policy.Patterns, policy.LargerThan, policy.SmallerThan, policy.Owner }
-            .Count(condition => condition is not null));
 
     private static ReleaseSettings Apply(ReleaseSettings above, DirectoryPolicy policy) => above with
     {

@@ -63,7 +63,8 @@ internal sealed class InodeRebuild(
             report($"{Path()} has no copy, so it is restored empty.");
         }
 
-        if (record.Copy is { } copy && !await _presence.IsThereAsync(copy, cancellationToken))
+        bool isMissing = record.Copy is not null && !await _presence.IsThereAsync(record.Copy, cancellationToken);
+        if (isMissing && record.Copy is { } copy)
         {
             result.Fail();
             var stores = contents.Store.Set.All.Where(store => store.IsReadable).Select(store => store.Label.Name);
@@ -86,7 +87,7 @@ internal sealed class InodeRebuild(
         }
 
         bool hasSize = progress == RestoreProgress.Sized;
-        if (await _restorer.CompleteAsync(ino, record, hasSize, cancellationToken) is { } damage)
+        if (await _restorer.CompleteAsync(ino, record, hasSize, cancellationToken) is { } damage && !isMissing)
         {
             result.Fail();
             report($"{Path()} cannot be read until its map is restored from a backup: {damage}");

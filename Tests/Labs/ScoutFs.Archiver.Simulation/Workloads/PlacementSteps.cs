@@ -10,7 +10,7 @@ using ScoutFs.Archiver.Simulation.Scheduling;
 namespace ScoutFs.Archiver.Simulation.Workloads;
 
 /// <summary>The steps of a <see cref="PolicyRun"/> that clean, and that lose, reorder and check stores.</summary>
-internal sealed class PlacementSteps(World world, PolicyModel policy, PlacementModel model)
+internal sealed class PlacementSteps(World world, PlacementModel model)
 {
     private Choices Choices => world.Choices;
 
@@ -118,8 +118,9 @@ internal sealed class PlacementSteps(World world, PolicyModel policy, PlacementM
         var rebuild = await new Request(target, "rebuild", Node.MountPoint) { MayFail = true }.RunAsync(world);
         foreach (var file in state.Volume.Files.Where(file => file.Tag?.Copy?.Version == file.State.DataVersion))
         {
-            bool isNamed = state.Volume.PathsOf(file).Any(path => rebuild.Prints($"{path} cannot be read"));
-            if (PlacementModel.Has(store, file.Content!) ? policy.StoresOf(file) is null && isNamed : !isNamed)
+            bool isNamed = state.Volume.PathsOf(file).Any(path => rebuild.Job.Output.Exists(
+                line => line.StartsWith($"{path} cannot be read", StringComparison.Ordinal)));
+            if (PlacementModel.Has(store, file.Content!) == isNamed)
                 throw new ViolationException("a rebuild is wrong about a missing file", $"{file.Ino}; {rebuild}");
             if (isNamed && rebuild.Job.ExitCode == 0)
                 throw new ViolationException("a rebuild succeeds without some data", $"{rebuild}");
