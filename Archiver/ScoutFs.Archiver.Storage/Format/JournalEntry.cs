@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using ScoutFs.Archiver;
 
 namespace ScoutFs.Archiver.Format;
 

@@ -17,11 +17,26 @@ internal sealed record Placement
     /// <summary>The rule that has set <see cref="KeepDays"/>.</summary>
     public string? KeepRule { get; init; }
 
-    /// <summary>That of a copy: its latest record decides.</summary>
+    /// <summary>The stores of a copy: those of its latest state.</summary>
+    /// <remarks>After a crash, a state can have records under different rules, and only clocks order them. So their
+    /// stores add up.</remarks>
     /// <param name="records">Records of an inode, ascending.</param>
     /// <param name="copy">A copy that one of them names.</param>
-    public static Placement? Of(IEnumerable<InodeRecord> records, CopyRecord copy) =>
-        records.LastOrDefault(record => record.Copy?.Key == copy.Key)?.Placement;
+    public static Placement? Of(IReadOnlyList<InodeRecord> records, CopyRecord copy)
+    {
+        InodeRecord? last = null;
+        string? stores = null;
+        for (int i = records.Count - 1; i >= 0 && (last is null || records[i].Seq == last.Seq); i--)
+        {
+            if (records[i].Copy?.Key != copy.Key)
+                continue;
+            if (records[i].Placement?.Stores is not { } own)
+                return null;
+            (last, stores) = (records[i], stores is null ? own : TextOf($"{stores} {own}".Split(' ')));
+        }
+
+        return stores is null ? null : new Placement { Stores = stores };
+    }
 
     /// <summary>The value of <see cref="Stores"/> for some names.</summary>
     public static string TextOf(IEnumerable<string> names) =>

@@ -1,5 +1,3 @@
-using ScoutFs.Archiver;
-
 namespace ScoutFs.Archiver.Primitives;
 
 /// <summary>On whose behalf something is done. Either part is empty if it is unknown.</summary>

@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using ScoutFs.Archiver.Primitives;
 
 namespace ScoutFs.Archiver.Stores;
 

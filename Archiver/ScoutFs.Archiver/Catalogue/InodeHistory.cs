@@ -24,7 +24,7 @@ internal sealed record InodeHistory(IReadOnlyList<InodeRecord> Kept, IReadOnlyLi
         // A state is current until the next record. If two archivers have copied the last state, the file's tag may
         // name either copy.
         var kept = records.Where((record, i) => record.Seq == records[^1].Seq || !limit.IsAfter(records[i + 1])
-            || limitOf?.Invoke(record).IsAfter(records[i + 1]) == false).ToList();
+            || limitOf?.Invoke(record).IsAfter(NextStateOf(records, i)) == false).ToList();
         if (kept is [{ IsGone: true } gone] && (limit with { Time = limit.Time - RememberedSeconds }).IsAfter(gone))
             kept.Clear();
         var keys = kept.Select(record => record.Copy?.Key).ToHashSet();
@@ -41,8 +41,10 @@ internal sealed record InodeHistory(IReadOnlyList<InodeRecord> Kept, IReadOnlyLi
     public static long? FindNextExpiry(IReadOnlyList<InodeRecord> records, Func<InodeRecord, long> extraSeconds) =>
         records is [{ IsGone: true } gone]
             ? gone.Time + RememberedSeconds
-            : records.Zip(records.Skip(1)).Where(pair => pair.First.Seq != records[^1].Seq)
-                .Min(pair => (long?)(pair.Second.Time + extraSeconds(pair.First)));
+            : records.Index().Where(one => one.Item.Seq != records[^1].Seq).Min(one => (long?)(
+                extraSeconds(one.Item) is > 0 and long extra
+                    ? NextStateOf(records, one.Index).Time + extra
+                    : records[one.Index + 1].Time));
 
     /// <summary>The copies that a later copy of the same version replaces: a repair, or the twin that a second archiver
     /// made. The loss of one is no fault, unless the file's tag still names it.</summary>
@@ -69,4 +71,8 @@ internal sealed record InodeHistory(IReadOnlyList<InodeRecord> Kept, IReadOnlyLi
     /// <summary>The state of an inode at a time; null when it did not exist.</summary>
     public static InodeRecord? At(IReadOnlyList<InodeRecord> records, long time) =>
         records.LastOrDefault(record => record.Time <= time) is { IsGone: false } state ? state : null;
+
+    // Another record of the same state may be from before the rule that keeps this one.
+    private static InodeRecord NextStateOf(IReadOnlyList<InodeRecord> records, int index) =>
+        records.Skip(index + 1).First(record => record.Seq != records[index].Seq);
 }

@@ -123,8 +123,7 @@ internal sealed class Expiry(IArchiveVolume volume, ArchiveView store, ulong fsi
         var history = InodeHistory.Of(all, keepsAll ? RetentionLimit.None : Limit, Rules.LimitOf);
         if (ForgetsCopy(all, history) && await IsUntaggedAsync(last.Ino, cancellationToken))
             history = InodeHistory.Of(all, RetentionLimit.None);
-        else if (!keepsAll && all.Count > 1 && ForgetsCopy(history.Kept, InodeHistory.Of(
-            history.Kept, Limit with { Seq = ulong.MaxValue }, one => Rules.LimitOf(one) with { Seq = ulong.MaxValue })))
+        else if (!keepsAll && all.Count > 1 && ForgetsCopy(history.Kept, SelectByClock(history.Kept)))
             Result.UnprovedCount++;
 
         for (int i = 1, kept = 0; i < all.Count; i++)
@@ -202,6 +201,9 @@ internal sealed class Expiry(IArchiveVolume volume, ArchiveView store, ulong fsi
 
     private static bool ForgetsCopy(IReadOnlyList<InodeRecord> all, InodeHistory history) =>
         history.Kept.Count < all.Count && CopiesOf(all).Except(CopiesOf(history.Kept)).Any();
+
+    private InodeHistory SelectByClock(IReadOnlyList<InodeRecord> records) => InodeHistory.Of(
+        records, Limit with { Seq = ulong.MaxValue }, one => Rules.LimitOf(one) with { Seq = ulong.MaxValue });
 
     // After a snapshot rollback, the catalogue has later states of a file than the volume does.
     private async Task<bool> IsNeededAsync(ulong ino, CopyRecord copy, CancellationToken cancellationToken)

@@ -30,8 +30,8 @@ internal static class CopyText
             $"store    {store.Label.Name} ({store.Name}): {await FindStateAsync(store)}"));
         string named = policy.Stores.Count == 0 ? "" : $", including {string.Join(", ", policy.Stores)}";
         var set = contents.Store.Set;
-        string needs = $"needs    {policy.RequiredCopies(set)} of {set.Holding(policy.Placement).Count()} copies{named}";
-        return [$"copy     {copy.Key}", .. states, needs];
+        string needs = $"{policy.RequiredCopies(set)} of {set.Holding(policy.Placement).Count()} copies{named}";
+        return [$"copy     {copy.Key}", .. states, $"needs    {needs}"];
 
         async Task<string> FindStateAsync(ArchiveStore store)
         {

@@ -156,7 +156,7 @@ internal static class PolicyCommands
     {
         if (Operands.TryParseAge(text) is not { } age || age.Ticks % TimeSpan.TicksPerDay != 0)
             throw Operands.Refusal($"--keep takes days or years, such as 90d or 10y, not \"{text}\".");
-        var least = (await ArchiveRetention.FindAsync(session.Volume, session.Store, session.Settings.Clean, end)).Period;
+        var (_, least) = await ArchiveRetention.FindAsync(session.Volume, session.Store, session.Settings.Clean, end);
         return age >= least ? age.Days : throw Operands.Refusal(
             $"The archive keeps all files for {least.Days} days, and a rule cannot shorten that. Add a rule with "
             + $"--keep {least.Days}d for the whole volume, and then lower it with \"scoutfs-archiver retention\".");

@@ -5,7 +5,6 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
-using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Files;

@@ -1,4 +1,3 @@
-using ScoutFs.Archiver;
 using ScoutFs.Archiver.Primitives;
 
 namespace ScoutFs.Archiver.Planning;

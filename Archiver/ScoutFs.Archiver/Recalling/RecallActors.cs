@@ -1,6 +1,5 @@
 using System.Collections.Generic;
 using System.Threading;
-using ScoutFs.Archiver;
 using ScoutFs.Archiver.Primitives;
 
 namespace ScoutFs.Archiver.Recalling;

@@ -563,8 +563,8 @@ internal sealed class SpaceReleaser(
         FileRelease release, ReleaseSettings policy, ReleaseGate gate, CancellationToken cancellationToken)
     {
         ulong ino = release.Inode.Ino;
-        if (await gate.WhyNotReleaseAsync(ino, release.Copy, release.Placement, policy, WarnFaultAsync, cancellationToken)
-            is not { } reason)
+        if (await gate.WhyNotReleaseAsync(
+            ino, release.Copy, release.Placement, policy, WarnFaultAsync, cancellationToken) is not { } reason)
             return true;
         _lackingCopies.Add(ino);
         if (reason.Length > 0)

@@ -3,7 +3,6 @@ using System.IO;
 using System.Linq;
 using System.Net;
 using System.Net.Mail;
-using ScoutFs.Archiver;
 using ScoutFs.Hosting;
 
 namespace ScoutFs.Archiver.Settings;

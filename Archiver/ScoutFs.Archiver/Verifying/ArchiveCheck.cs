@@ -380,10 +380,10 @@ internal sealed class ArchiveCheck(
         if (!isDue || plan.Step is FileStep.Copy or FileStep.RecallAndCopy || InodeRecords.AreSame(last, record))
             return null;
 
-        // Not faults: two archivers have copied the same data, and the last record names the other copy; or a mover
-        // has recorded a later change since the catalogue was listed.
+        // Not faults: two archivers have copied the same data, and the last record has the other copy or
+        // placement; or a mover has recorded a later change since the catalogue was listed.
         bool isTwin = last?.Copy is { } twin && (twin.Version, twin.Sha256) == (copy?.Version, copy?.Sha256)
-            && InodeRecords.AreSame(last, record with { Copy = twin });
+            && InodeRecords.AreSame(last, record with { Copy = twin, Placement = last.Placement });
         if (isTwin && isLost && hasOther)
         {
             var intact = tag! with { Copy = last!.Copy, Record = "" };

@@ -1,6 +1,4 @@
-using System.IO;
 using ScoutFs.Archiver.Format;
-using ScoutFs.Archiver.Settings;
 using ScoutFs.Client;
 using ScoutFs.Platform.Text;
 

@@ -2375,6 +2375,53 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Get-ScoutFsArchiveRule</command:name>
+      <maml:description>
+        <maml:para>Lists the volume's rules for copies and releases.</maml:para>
+      </maml:description>
+      <command:verb>Get</command:verb>
+      <command:noun>ScoutFsArchiveRule</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Lists the volume's rules for copies and releases.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Get-ScoutFsArchiveRule</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Archiver.ArchiveRule</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: All rules</maml:title>
+        <dev:code>Get-ScoutFsArchiveRule -Configuration T:\archiver.json</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Get-ScoutFsArchiveState</command:name>
       <maml:description>
         <maml:para>Lists whether files are online, archived and pinned.</maml:para>
@@ -3038,6 +3085,102 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Get-ScoutFsHistory</command:name>
+      <maml:description>
+        <maml:para>Lists the recalls, releases, restores and administrative commands of all nodes, or sums them.</maml:para>
+      </maml:description>
+      <command:verb>Get</command:verb>
+      <command:noun>ScoutFsHistory</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Lists the recalls, releases, restores and administrative commands of all nodes, or sums them.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Get-ScoutFsHistory</maml:name>
+        <command:parameter required="false" position="0" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Path</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>By</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Event</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Since</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>By</maml:name>
+        <maml:description>
+          <maml:para>What to sum by.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Event</maml:name>
+        <maml:description>
+          <maml:para>Only these entries.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="0" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Path</maml:name>
+        <maml:description>
+          <maml:para>Only this file, or the files below this directory.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Since</maml:name>
+        <maml:description>
+          <maml:para>How far back, such as 12h or 30d. Default: 7d.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Archiver.JournalEntry</maml:name>
+        </dev:type>
+      </command:returnValue>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Archiver.JournalSum</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Who has recalled the most</maml:title>
+        <dev:code>Get-ScoutFsHistory -By user -Since 30d -Configuration T:\archiver.json</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Get-ScoutFsIdMap</command:name>
       <maml:description>
         <maml:para>Shows the UIDs and GIDs that Windows users and groups are mapped to.</maml:para>
@@ -3575,6 +3718,53 @@
       <command:example>
         <maml:title>Example 2: Show the slots of a mounted drive</maml:title>
         <dev:code>Get-ScoutFsVolume S: | Get-ScoutFsQuorum</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Get-ScoutFsQuota</command:name>
+      <maml:description>
+        <maml:para>Lists the quotas of users, groups and projects with their usage.</maml:para>
+      </maml:description>
+      <command:verb>Get</command:verb>
+      <command:noun>ScoutFsQuota</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Lists the quotas of users, groups and projects with their usage.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Get-ScoutFsQuota</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Archiver.Quota</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Who cannot write</maml:title>
+        <dev:code>Get-ScoutFsQuota -Configuration T:\archiver.json | Where-Object IsExceeded</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
@@ -4232,6 +4422,75 @@
       <command:example>
         <maml:title>Example 1: Show the ten largest totals</maml:title>
         <dev:code>Get-ScoutFsTotal | Sort-Object Sum -Descending | Select-Object -First 10</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Get-ScoutFsUsage</command:name>
+      <maml:description>
+        <maml:para>Sums the files of the volume by folder, owner, state or store, without walking the tree.</maml:para>
+      </maml:description>
+      <command:verb>Get</command:verb>
+      <command:noun>ScoutFsUsage</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Sums the files of the volume by folder, owner, state or store, without walking the tree.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Get-ScoutFsUsage</maml:name>
+        <command:parameter required="false" position="0" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Path</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>By</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>By</maml:name>
+        <maml:description>
+          <maml:para>What to sum by. Default: folder.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="0" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Path</maml:name>
+        <maml:description>
+          <maml:para>Only the files below this directory.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Archiver.ArchiveUsage</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Who uses the space</maml:title>
+        <dev:code>Get-ScoutFsUsage -By owner -Configuration T:\archiver.json</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
@@ -7135,6 +7394,85 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Remove-ScoutFsArchiveRule</command:name>
+      <maml:description>
+        <maml:para>Removes a rule for copies and releases.</maml:para>
+      </maml:description>
+      <command:verb>Remove</command:verb>
+      <command:noun>ScoutFsArchiveRule</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Removes a rule for copies and releases.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Remove-ScoutFsArchiveRule</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Name</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>DryRun</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>DryRun</maml:name>
+        <maml:description>
+          <maml:para>Only lists the files whose fate would change. It walks the folder of the rule.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Name</maml:name>
+        <maml:description>
+          <maml:para>The name of the rule.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues />
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Remove a rule</maml:title>
+        <dev:code>Remove-ScoutFsArchiveRule footage -Configuration T:\archiver.json</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Remove-ScoutFsIdMap</command:name>
       <maml:description>
         <maml:para>Removes the UID or GID mapping of a Windows user or group.</maml:para>
@@ -7319,6 +7657,124 @@
       <command:example>
         <maml:title>Example 1: Everything below a directory</maml:title>
         <dev:code>Remove-ScoutFsPin S:\</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Remove-ScoutFsQuota</command:name>
+      <maml:description>
+        <maml:para>Removes the quota of a user, group or project.</maml:para>
+      </maml:description>
+      <command:verb>Remove</command:verb>
+      <command:noun>ScoutFsQuota</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Removes the quota of a user, group or project.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Remove-ScoutFsQuota</maml:name>
+        <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>User</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Remove-ScoutFsQuota</maml:name>
+        <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Group</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Remove-ScoutFsQuota</maml:name>
+        <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Project</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Group</maml:name>
+        <maml:description>
+          <maml:para>The name or GID of a group.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Project</maml:name>
+        <maml:description>
+          <maml:para>The ID of a project, or a directory that has it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>User</maml:name>
+        <maml:description>
+          <maml:para>The name or UID of a user.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues />
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Lift a limit</maml:title>
+        <dev:code>Remove-ScoutFsQuota -User ann -Configuration T:\archiver.json</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
@@ -8501,6 +8957,190 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Set-ScoutFsArchiveRule</command:name>
+      <maml:description>
+        <maml:para>Adds or replaces a rule for copies and releases, for all nodes.</maml:para>
+      </maml:description>
+      <command:verb>Set</command:verb>
+      <command:noun>ScoutFsArchiveRule</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Adds or replaces a rule for copies and releases, for all nodes.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Set-ScoutFsArchiveRule</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Folder</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Pattern</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>LargerThan</maml:name>
+          <command:parameterValue required="true">UInt64</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>SmallerThan</maml:name>
+          <command:parameterValue required="true">UInt64</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Owner</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Release</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Copy</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Keep</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Name</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>DryRun</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Copy</maml:name>
+        <maml:description>
+          <maml:para>Whether the data of the files is archived.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>DryRun</maml:name>
+        <maml:description>
+          <maml:para>Only lists the files whose fate would change. It walks the folder of the rule.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Folder</maml:name>
+        <maml:description>
+          <maml:para>Files below this directory. Default: the whole volume.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Keep</maml:name>
+        <maml:description>
+          <maml:para>For how long deleted and overwritten files are kept, such as 90d or 10y.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>LargerThan</maml:name>
+        <maml:description>
+          <maml:para>Files above this size.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">UInt64</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Name</maml:name>
+        <maml:description>
+          <maml:para>The name of the rule.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Owner</maml:name>
+        <maml:description>
+          <maml:para>Files of this user.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Pattern</maml:name>
+        <maml:description>
+          <maml:para>Files with such names, as *.tmp.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Release</maml:name>
+        <maml:description>
+          <maml:para>never, when-full, or an age such as 12h or 30d.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>SmallerThan</maml:name>
+        <maml:description>
+          <maml:para>Files below this size.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">UInt64</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Store</maml:name>
+        <maml:description>
+          <maml:para>The stores that get copies, or all. The first store gets all files.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Archiver.ArchiveRule</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Release a folder after a day</maml:title>
+        <dev:code>Set-ScoutFsArchiveRule footage -Folder S:\footage -Release 1d -Configuration T:\archiver.json</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Set-ScoutFsFenceMethod</command:name>
       <maml:description>
         <maml:para>Changes the fence method on all nodes.</maml:para>
@@ -9131,6 +9771,149 @@
       <command:example>
         <maml:title>Example 1: Three nodes vote</maml:title>
         <dev:code>Set-ScoutFsQuorum $meta '0,10.0.0.1,5000', '1,10.0.0.2,5000', '2,10.0.0.3,5000'</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Set-ScoutFsQuota</command:name>
+      <maml:description>
+        <maml:para>Limits the size of the files of a user, group or project.</maml:para>
+      </maml:description>
+      <command:verb>Set</command:verb>
+      <command:noun>ScoutFsQuota</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Limits the size of the files of a user, group or project. Writes count after up to 40 seconds.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Set-ScoutFsQuota</maml:name>
+        <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Size</maml:name>
+          <command:parameterValue required="true">UInt64</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>User</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Set-ScoutFsQuota</maml:name>
+        <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Size</maml:name>
+          <command:parameterValue required="true">UInt64</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Group</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Set-ScoutFsQuota</maml:name>
+        <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Size</maml:name>
+          <command:parameterValue required="true">UInt64</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Project</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Group</maml:name>
+        <maml:description>
+          <maml:para>The name or GID of a group.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Project</maml:name>
+        <maml:description>
+          <maml:para>The ID of a project, or a directory that has it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Size</maml:name>
+        <maml:description>
+          <maml:para>The limit for all files, online or released.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">UInt64</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>User</maml:name>
+        <maml:description>
+          <maml:para>The name or UID of a user.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Archiver.Quota</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Limit a user</maml:title>
+        <dev:code>Set-ScoutFsQuota -User ann -Size 500GB -Configuration T:\archiver.json</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
@@ -9977,6 +10760,65 @@
       <command:example>
         <maml:title>Example 1: Before a release or an export</maml:title>
         <dev:code>Sync-ScoutFsTapeCache</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Test-ScoutFsAlert</command:name>
+      <maml:description>
+        <maml:para>Sends a test message through each configured channel for alerts.</maml:para>
+      </maml:description>
+      <command:verb>Test</command:verb>
+      <command:noun>ScoutFsAlert</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Sends a test message through each configured channel for alerts.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Test-ScoutFsAlert</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues />
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Check the delivery</maml:title>
+        <dev:code>Test-ScoutFsAlert -Configuration T:\archiver.json -Verbose</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>

@@ -6,7 +6,6 @@ using System.Linq;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Simulation.Scheduling;
-using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Simulation.Models;

@@ -1,10 +1,8 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Simulation.Hosts;
 using ScoutFs.Archiver.Simulation.Models;
-using ScoutFs.Archiver.Simulation.Workloads;
 
 namespace ScoutFs.Archiver.Simulation.Oracles;
 

@@ -120,7 +120,7 @@ internal sealed class PlacementSteps(World world, PlacementModel model)
         {
             bool isNamed = state.Volume.PathsOf(file).Any(path => rebuild.Job.Output.Exists(
                 line => line.StartsWith($"{path} cannot be read", StringComparison.Ordinal)));
-            if (PlacementModel.Has(store, file.Content!) == isNamed)
+            if (ManualRecovery.Locate(store, ManualRecovery.CopyOf(file.Tag!.Copy!), file.Content!) is null != isNamed)
                 throw new ViolationException("a rebuild is wrong about a missing file", $"{file.Ino}; {rebuild}");
             if (isNamed && rebuild.Job.ExitCode == 0)
                 throw new ViolationException("a rebuild succeeds without some data", $"{rebuild}");
@@ -130,10 +130,12 @@ internal sealed class PlacementSteps(World world, PlacementModel model)
     // The directories of its path may have been deleted or renamed since.
     private async Task RestoreAsync(Node node)
     {
-        if (Choices.PickOrNull(model.Kept.Keys.Where(one => model.Kept[one].Until > world.Scheduler.Now)) is not { } old)
+        var kept = model.Kept.Keys.Where(one => model.Kept[one].Until > world.Scheduler.Now);
+        if (Choices.PickOrNull(kept) is not { } old)
             return;
         var (_, file, path) = model.Kept[old];
         _ = await node.RestoreVersion(path, file, "restored").RunAsync(world);
+        model.Sample();
         new Applications(world, Volume).Remove("restored");
     }
 
@@ -153,5 +155,6 @@ internal sealed class PlacementSteps(World world, PlacementModel model)
            select (store, file.Content!),
     ];
 
-    private Task<Invocation> RequireAsync(Node node, params string[] args) => new Request(node, args).RequireAsync(world);
+    private Task<Invocation> RequireAsync(Node node, params string[] args) =>
+        new Request(node, args).RequireAsync(world);
 }

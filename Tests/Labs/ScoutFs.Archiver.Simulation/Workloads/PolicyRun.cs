@@ -270,7 +270,7 @@ internal sealed class PolicyRun(World world)
         var sizes = await RequireAsync(_nodes[1], "usage", "--by", "store", "--json");
         foreach (var row in JsonNode.Parse(sizes.Job.Output[^1])!["rows"]!.AsArray())
         {
-            var placed = Volume.Files.Where(one => HasCopy(one) && _placement.StoresOf(one).Contains($"{row!["name"]}"));
+            var placed = Volume.Files.Where(HasCopy).Where(one => _placement.StoresOf(one).Contains($"{row!["name"]}"));
             if ((long)row!["bytes"]! != PolicyModel.BytesOf(placed))
                 throw new ViolationException("the size of a store is wrong", $"{PolicyModel.BytesOf(placed)}; {row}");
         }
@@ -302,5 +302,6 @@ internal sealed class PolicyRun(World world)
     private string Describe(SimInode file) => $"inode {file.Ino}, {string.Join(' ', Volume.PathsOf(file))}; "
         + string.Join("; ", _model.Rules.Values.Select(rule => string.Join(' ', rule.Arguments)));
 
-    private Task<Invocation> RequireAsync(Node node, params string[] args) => new Request(node, args).RequireAsync(world);
+    private Task<Invocation> RequireAsync(Node node, params string[] args) =>
+        new Request(node, args).RequireAsync(world);
 }

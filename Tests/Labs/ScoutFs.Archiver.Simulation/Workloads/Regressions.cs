@@ -31,11 +31,20 @@ internal sealed class Regressions(World world)
         ("dropped-member", 1, one => one.RollBackToDroppedMemberAsync()),
         ("repair-on-full-store", 1, one => one.RepairOnFullStoreAsync()),
         ("inherited-copy", 2, one => one.VerifyInheritedCopyAsync()),
+        ("rule-keeps", 2, one => one.Rules.KeepAsync(isIncremental: false)),
+        ("rule-keeps-incrementally", 1, one => one.Rules.KeepAsync(isIncremental: true)),
+        ("rule-shortened", 1, one => one.Rules.ShortenAsync()),
+        ("rule-of-retired-volume", 1, one => one.Rules.RetireAsync()),
+        ("rule-and-merges", 2, one => one.Rules.MergeAsync()),
+        ("rule-and-bad-copy", 2, one => one.Rules.DropBesideDamageAsync()),
+        ("rule-and-removal", 3, one => one.Rules.RemoveFirstAsync()),
     ];
 
     private SimVolume Volume => world.Site.Volumes[0];
 
     private SimStore Store => world.Site.Stores[^1];
+
+    private RuleHistories Rules => new(world, _node);
 
     private Applications Files => new(world, Volume);
 

@@ -6,7 +6,6 @@ using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
-using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Client;
 using FileExtent = ScoutFs.Archiver.Volumes.FileExtent;

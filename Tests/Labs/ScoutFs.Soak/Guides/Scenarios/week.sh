@@ -14,8 +14,9 @@ done
 manual tutorials/first-week "1. Start two archivers with two stores"
 printf '#!/bin/sh\ncat >>/var/log/scoutfs/alerts.log\n' >"$LAB/node1/etc/scoutfs/alert"
 chmod 700 "$LAB/node1/etc/scoutfs/alert"
-jq '.metricsAddress = "127.0.0.1:9118"' "$LAB/node1/etc/scoutfs/archiver.json" >"$LAB/node2/etc/scoutfs/archiver.json"
-jq '.alerts.program = "/etc/scoutfs/alert"' "$LAB/node2/etc/scoutfs/archiver.json" >"$LAB/node1/etc/scoutfs/archiver.json"
+config=etc/scoutfs/archiver.json
+jq '.metricsAddress = "127.0.0.1:9118"' "$LAB/node1/$config" >"$LAB/node2/$config"
+jq '.alerts.program = "/etc/scoutfs/alert"' "$LAB/node2/$config" >"$LAB/node1/$config"
 for name in node1 node2; do
   on $name "setsid scoutfs-archiver run >/var/log/scoutfs/archiver.log 2>&1 &"
   await $name "grep -q Archiving /var/log/scoutfs/archiver.log"
@@ -29,8 +30,11 @@ sums_in() {
 
 # Waits until usage equals the sums of find.
 await_usage() {
-  await node1 "diff <(scoutfs-archiver usage --by owner --json | jq -r 'select(.current) | .rows[] | \"\\(.uid) \\(.bytes)\"' | sort) \
-    <(find /mnt/archive -type f -printf '%i %U %s\\n' | sort -u | awk '{ s[\$2] += \$3 } END { for (u in s) print u, s[u] }' | sort)"
+  local sums
+  sums=$(on node1 "find /mnt/archive -type f -printf '%i %U %s\n'" | sort -u |
+    awk '{ sum[$2] += $3 } END { for (uid in sum) print uid "=" sum[uid] }' | sort | paste -s -d ,)
+  await node1 "scoutfs-archiver usage --by owner --json |
+    jq -e '.current and ([.rows[] | \"\(.uid)=\(.bytes)\"] | sort | join(\",\")) == \"$sums\"'"
 }
 
 manual tutorials/first-week "2. State your wishes"
@@ -43,7 +47,8 @@ manual tutorials/first-week "5. Ask whether everything is safe"
 grep -q "No copy  0 B, and 8 MiB" "$LAB/output"
 
 manual tutorials/first-week "6. Find out who recalled a file" 1
-await node1 "scoutfs-archiver history --by user --json | jq -es 'any(.name == \"alice\" and .recalled_bytes == 8388608)'"
+await node1 "scoutfs-archiver history --by user --json |
+  jq -es 'any(.name == \"alice\" and .recalled_bytes == 8388608)'"
 manual tutorials/first-week "6. Find out who recalled a file" 2
 on node2 "exec 3<>/dev/tcp/127.0.0.1/9118; printf 'GET /metrics HTTP/1.0\r\n\r\n' >&3
   grep -c 'archiver_recalled_bytes_total.* 8388608' <&3"

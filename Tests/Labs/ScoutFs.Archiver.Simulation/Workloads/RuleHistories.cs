@@ -1,0 +1,177 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Simulation.Hosts;
+using ScoutFs.Archiver.Simulation.Models;
+using ScoutFs.Archiver.Simulation.Oracles;
+using ScoutFs.Archiver.Simulation.Scheduling;
+
+namespace ScoutFs.Archiver.Simulation.Workloads;
+
+/// <summary>The <see cref="Regressions"/> of rules about stores and retention. The archive's own retention is 0.
+/// </summary>
+internal sealed class RuleHistories(World world, Node node)
+{
+    private Node _node = node;
+
+    private SimVolume Volume => world.Site.Volumes[0];
+
+    private List<SimStore> Stores => world.Site.Stores;
+
+    private Applications Files => new(world, Volume);
+
+    public async Task KeepAsync(bool isIncremental)
+    {
+        _node = _node with { CleansIncrementally = isIncremental };
+        var (raw, other) = (Write("raw/day/take"), Write("other"));
+        await RunAsync("run", "--once");
+        await RunAsync("policy", "set", "raw", "--folder", Node.PathOf("raw"), "--keep", "6d");
+        await RunAsync("run", "--once");
+        await RunAsync("policy", "remove", "raw");
+        Files.Remove("raw");
+        Files.Remove("other");
+        await CleanDailyAsync(4);
+        world.ClockErrors[_node.Name] = TimeSpan.FromDays(400);
+        await RunAsync("clean", "--full");
+        world.ClockErrors.Clear();
+        Require(Stores.All(store => Has(store, raw) && !Has(store, other)), "the rule's period is not followed");
+        var versions = await new Request(_node, "versions", Node.PathOf("raw/day/take")).RunAsync(world);
+        Require(versions.Prints("deleted"), $"the path of a kept file is lost: {versions}");
+        await CleanDailyAsync(5);
+        Require(!Stores.Exists(store => Has(store, raw)), "a version stays after the rule's period");
+    }
+
+    public async Task ShortenAsync()
+    {
+        var (raw, film) = (Write("raw/take"), Write("film/take"));
+        await RunAsync("policy", "set", "raw", "--folder", Node.PathOf("raw"), "--keep", "10y");
+        await RunAsync("policy", "set", "film", "--folder", Node.PathOf("film"), "--keep", "10y");
+        await RunAsync("run", "--once");
+        Files.Remove("raw");
+        Files.Remove("film");
+        await RunAsync("policy", "remove", "raw");
+        await RunAsync("policy", "remove", "film");
+        await CleanDailyAsync(2);
+        Require((await TryAsync("clean", "--shorten", "rwa")).Prints("No rule rwa"), "a wrong name is accepted");
+        await RunAsync("clean", "--shorten", "raw", "--dry-run");
+        Require(Has(Stores[0], raw), "the removal of a rule deletes a version");
+        await RunAsync("clean", "--shorten", "raw");
+        Require(!Has(Stores[0], raw) && Has(Stores[0], film), "--shorten deletes the wrong versions");
+    }
+
+    public async Task RetireAsync()
+    {
+        var raw = Write("raw/take");
+        await RunAsync("policy", "set", "raw", "--folder", Node.PathOf("raw"), "--keep", "4d");
+        await RunAsync("run", "--once");
+        Files.Remove("raw/take");
+        await CleanDailyAsync(1);
+        var state = Checkpoint.Take(world, Volume);
+        _node = _node with { Volume = world.Site.AddVolume().Id };
+        _ = await _node.Rebuild(state, isLatest: true).RequireAsync(world);
+        _ = world.Guarantees.Destroyed.Add(0);
+        world.Guarantees.Retire(0, isImmediate: false);
+        await RunAsync("run", "--once");
+        Require((await RunAsync("policy", "list")).Prints("keep 4d"), "a rebuild loses a rule");
+        await RunAsync("retire", state.Number);
+        await CleanDailyAsync(2);
+        Require(Has(Stores[0], raw), "a retired volume expires before its rule allows");
+        await CleanDailyAsync(5);
+        Require(!Has(Stores[0], raw), "a retired volume stays after the rule's period");
+    }
+
+    // Some of the containers that are merged have surplus copies, and the others were never replicated.
+    public async Task MergeAsync()
+    {
+        List<Content> secret = [], common = [];
+        Files.Write("secret/first", Applications.LargeBytes);
+        for (int round = 0; round < 8; round++)
+        {
+            if (round == 3)
+                await RunAsync("policy", "set", "secret", "--folder", Node.PathOf("secret"), "--stores", "primary");
+            foreach (string folder in (string[])["secret", "common"])
+            {
+                Files.Write($"{folder}/keep{round}", Applications.SmallBytes);
+                Files.Write($"{folder}/dead/{round}", 4000);
+                if (round >= 3 || folder == "common")
+                    (folder == "common" ? common : secret).Add(Volume.Find($"{folder}/keep{round}")!.Content!);
+                if (round < 3)
+                    await RunAsync("run", "--once");
+            }
+
+            await RunAsync("run", "--once");
+        }
+
+        Files.Remove("secret/dead");
+        Files.Remove("common/dead");
+        await CleanDailyAsync(3);
+        Require(Stores[1].Objects.Keys.Any(ContainerKey.IsMerged), "no merge reaches the further store");
+        Require(!secret.Exists(one => Has(Stores[1], one)), "a store has data of other stores");
+        await RunAsync("clean", "--drop-surplus");
+        Require(!Has(Stores[1], Volume.Find("secret/keep0")!.Content!), "a surplus container stays");
+        Require(common.TrueForAll(one => Has(Stores[1], one)), "a store lacks its data");
+        await RunAsync("verify");
+    }
+
+    public async Task DropBesideDamageAsync()
+    {
+        var file = Volume.Find("large")!;
+        await RunAsync("release", Node.PathOf("large"));
+        await RunAsync("policy", "set", "one", "--stores", "primary");
+        await RunAsync("run", "--once");
+        world.Damage(Stores[0], file.Tag!.Copy!.Key, Fault.Corrupt);
+        var drop = await TryAsync("clean", "--drop-surplus");
+        Require(drop.Job.ExitCode == 1 && Has(Stores[1], file.Content!), $"the last good copy is dropped: {drop}");
+    }
+
+    public async Task RemoveFirstAsync()
+    {
+        var proxy = Write("proxies/take");
+        await RunAsync("policy", "set", "proxies", "--folder", Node.PathOf("proxies"), "--stores", "primary");
+        await RunAsync("run", "--once");
+        world.PlacedCopies = _ => 1;
+        await RunAsync("release", Node.PathOf("proxies"));
+        var first = Stores[0];
+        world.Site.Detached.Add(first);
+        _ = Stores.Remove(first);
+        first.IsDown = true;
+        var refusal = await TryAsync("init");
+        Require(refusal.Job.ExitCode != 0 && refusal.Prints("proxies/take"), $"the only copy is given up: {refusal}");
+        first.IsDown = false;
+        await RunAsync("init");
+        world.Site.Detached.Clear();
+        Require(Has(Stores[0], proxy) && !Has(Stores[1], proxy), "the new first store does not get the only copy");
+        Require((await TryAsync("status", "--json")).Prints("rule-conflict"), "a rule's lost store is not reported");
+    }
+
+    private static bool Has(SimStore store, Content content) => PlacementModel.Has(store, content);
+
+    private static void Require(bool holds, string violation)
+    {
+        if (!holds)
+            throw new ViolationException(violation, "");
+    }
+
+    private Content Write(string path)
+    {
+        Files.Write(path, Applications.LargeBytes);
+        return Volume.Find(path)!.Content!;
+    }
+
+    private async Task CleanDailyAsync(int days)
+    {
+        for (int day = 0; day < days; day++)
+        {
+            await RunAsync("run", "--once");
+            await RunAsync("clean");
+            world.Scheduler.Now += TimeSpan.FromDays(1);
+        }
+    }
+
+    private Task<Invocation> RunAsync(params string[] args) => new Request(_node, args).RequireAsync(world);
+
+    private Task<Invocation> TryAsync(params string[] args) =>
+        new Request(_node, args) { MayFail = true }.RunAsync(world);
+}
