@@ -10,7 +10,7 @@ using ScoutFs.Archiver.Volumes;
 namespace ScoutFs.Archiver.Accounting;
 
 /// <summary>What the totals lack.</summary>
-/// <param name="Files">Changed files that are not counted as they are now.</param>
+/// <param name="Files">Changed files that are not counted as they are now, or not recorded under their rules.</param>
 /// <param name="UncopiedBytes">What those add to the bytes without a copy. It may be negative.</param>
 /// <param name="HasMore">There are further changes, which were not examined.</param>
 internal sealed record UsageBacklog(int Files, long UncopiedBytes, bool HasMore)
@@ -22,11 +22,16 @@ internal sealed record UsageBacklog(int Files, long UncopiedBytes, bool HasMore)
         IArchiveVolume volume, ChangePositions positions, CancellationToken cancellationToken)
     {
         ulong committed = await volume.GetCommittedSeqAsync(cancellationToken);
+
+        // An archiver's own write moves a file beyond the committed changes.
         var open = await positions.ListOpenAsync(volume, committed, cancellationToken)
+            .Concat(volume.ListUncommittedAsync(committed, cancellationToken))
             .Select(change => change.Ino).Take(MaxExamined).ToHashSetAsync(null, cancellationToken);
         var inodes = open.Count == 0 ? [] : await volume.PeekEachAsync(open, null, cancellationToken);
         var changes = await DerivedXattrs.PlanAsync(volume, inodes, cancellationToken);
         var stale = changes.Where(change => !DerivedNames.IsMark(change.Name)).Select(change => change.Ino).ToHashSet();
+        stale.UnionWith(
+            inodes.Where(file => file.Derived.ContainsKey(DerivedNames.Misplaced)).Select(file => file.Inode.Ino));
         long bytes = inodes.Where(file => file.Inode.IsFile && stale.Contains(file.Inode.Ino))
             .Sum(file => (UsageStates.Of(file).LacksCopy() ? (long)file.Inode.Size : 0) - CountedUncopied(file));
         return new UsageBacklog(stale.Count, bytes, open.Count == MaxExamined);

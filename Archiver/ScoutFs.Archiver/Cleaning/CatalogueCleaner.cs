@@ -149,12 +149,12 @@ internal sealed class CatalogueCleaner(
         result.ClockWarning = TrustsClock ? null : clock.FindJump(now.Time, retention.Period);
         var limit = clock.With(now, retention.Period).FindLimit(retention.Period);
         await new HistoryCoverage(view, fsid).AdvanceAsync(0, cancellationToken);
-        var rules = new RuleRetention(view, fsid, now, retention.Period)
+        var rules = new RuleRetention(volume, view, fsid, now, retention.Period)
         {
             TrustsClock = TrustsClock,
             Shortened = Shortened,
         };
-        await rules.LoadAsync(volume, cancellationToken);
+        await rules.LoadAsync(cancellationToken);
         var expiry = new Expiry(volume, view, fsid, time)
         {
             Executor = new DeletionExecutor(view, owner, retention, result.Add + Deleted),

@@ -121,6 +121,8 @@ internal sealed class Expiry(IArchiveVolume volume, ArchiveView store, ulong fsi
         bool keepsAll = presence == InodePresence.Unlinked || _borrowed.Holds(all);
         await Rules.LoadAsync(all, cancellationToken);
         var history = InodeHistory.Of(all, keepsAll ? RetentionLimit.None : Limit, Rules.LimitOf);
+        if (ForgetsCopy(all, history) && await Rules.ExtendByPathAsync(all.Except(history.Kept), cancellationToken))
+            history = InodeHistory.Of(all, Limit, Rules.LimitOf);
         if (ForgetsCopy(all, history) && await IsUntaggedAsync(last.Ino, cancellationToken))
             history = InodeHistory.Of(all, RetentionLimit.None);
         else if (!keepsAll && all.Count > 1 && ForgetsCopy(history.Kept, SelectByClock(history.Kept)))

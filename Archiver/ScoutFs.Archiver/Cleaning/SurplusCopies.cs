@@ -7,6 +7,7 @@ using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Deleting;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
@@ -17,7 +18,8 @@ namespace ScoutFs.Archiver.Cleaning;
 /// <summary>Deletes the copies in one further store that their <see cref="Placement"/> no longer gives it. Only an
 /// administrator starts this. For one run.</summary>
 /// <remarks>Both this store's catalogue and the first store's must say so, or replication would not bring a copy back
-/// for a wider rule. The copy must count in every store of its placement.</remarks>
+/// for a wider rule. For a current file, the rules of this moment must say so too, because its record may be outdated.
+/// The copy must count in every store of its placement.</remarks>
 internal sealed class SurplusCopies(
     IArchiveVolume volume, ArchiveView first, ArchiveStore replica, ulong fsid, Expiry expiry, Action<Deletion>? listed)
 {
@@ -83,16 +85,19 @@ internal sealed class SurplusCopies(
         var range = KeyRanges.Of(inodes.Select(records => records[0].Ino));
         await using var catalogue = await CatalogueSnapshot.TakeAsync(first, fsid, range, end);
         var copies = await catalogue.ReadInodesAsync(Refuse, end)
-            .SelectMany(ListSurplus, (records, copy) => (Copy: copy, Placement: Placement.Of(records, copy)!))
+            .SelectMany(
+                ListSurplus, (records, copy) => (records[0].Ino, Copy: copy, Placement: Placement.Of(records, copy)!))
             .Where(one => theirs.Contains(one.Copy.Key)).OrderBy(one => one.Copy.Key, StringComparer.Ordinal)
             .ToListAsync(end);
         var check = (await CopyCheck.BeginAsync(_contents, null, end)).SparingCold();
         check.Expect(copies.Select(one => one.Copy));
-        foreach (var (copy, placement) in copies.Where(one => !_kept.Contains(one.Copy.Key)))
+        foreach (var (ino, copy, placement) in copies.Where(one => !_kept.Contains(one.Copy.Key)))
         {
             if (!await HasAsync(copy, end))
                 continue;
-            if (await FindObstacleAsync(check, copy, placement, end) is { } obstacle)
+            string? obstacle = await FindNewRuleAsync(ino, copy, end)
+                ?? await FindObstacleAsync(check, copy, placement, end);
+            if (obstacle is not null)
                 (_obstacle, _) = (obstacle, _kept.Add(copy.Key));
             else if (!copy.IsMember)
                 await DeleteAsync(copy.Key, copy.Keys, (long)copy.Bytes, end);
@@ -104,6 +109,19 @@ internal sealed class SurplusCopies(
         : _candidates.TryGetValue(copy.Key, out bool isThere) ? isThere
         : _candidates[copy.Key] = await _containers.FindCurrentAsync(copy.Key, end) is not null;
 
+    private async Task<string?> FindNewRuleAsync(ulong ino, CopyRecord copy, CancellationToken end)
+    {
+        string? fault = null;
+        var found = await volume.PeekEachAsync([ino], VolumeQueries.Noting((_, cause) => fault = cause.Message), end);
+        if (found is not [var file] || (file.Inode.DataVersion != copy.Version && file.Tag?.Copy?.Key != copy.Key))
+            return fault;
+        var placements = await Placements.FindAsync(volume, found, end);
+        return Placement.Includes(placements.GetValueOrDefault(ino), replica.Label)
+            ? $"{await volume.NameAsync(ino, end)} belongs there again, which the archiver has not recorded yet. "
+                + "Repeat the command when \"scoutfs-archiver usage\" says that all changes are counted."
+            : null;
+    }
+
     private async Task<string?> FindObstacleAsync(
         CopyCheck check, CopyRecord copy, Placement placement, CancellationToken end)
     {
@@ -112,8 +130,11 @@ internal sealed class SurplusCopies(
             return $"They belong in the store \"{name}\", which the archive does not have.";
         foreach (var store in stores.Where(_ => !first.IsDryRun))
         {
-            if (await check.VouchAsync(store, copy, end) is { State: not CopyState.Good } found)
-                return $"{found.Message} Run \"scoutfs-archiver verify\", and repeat the command.";
+            if (await check.VouchAsync(store, copy, end) is not { State: not CopyState.Good } found)
+                continue;
+            if (found.State == CopyState.Bad)
+                await first.Set.Damage.RecordAsync(fsid, DamageLedger.BadCopies, end);
+            return $"{found.Message} Run \"scoutfs-archiver verify\", and repeat the command.";
         }
 
         return null;

@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Cleaning;
 using ScoutFs.Archiver.Deleting;
+using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Merging;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Hosting;
@@ -71,6 +72,14 @@ internal static class CleanCommand
         ArchiverSession session, CatalogueCleaner cleaner, bool isDry, CancellationToken cancellationToken)
     {
         await session.RequireAccessAsync(cancellationToken);
+        if (cleaner.DropsSurplus
+            && await PolicyCheck.FindLostPlacementAsync(session.Volume, cancellationToken) is { } rule)
+        {
+            throw new NodeException(
+                $"Nothing was cleaned. The folder of the rule {rule} does not exist, so its copies may look surplus. "
+                + "Set the rule again with \"scoutfs-archiver policy set\", or remove it.");
+        }
+
         ulong number = await session.FindNumberAsync(cancellationToken);
         if (!isDry)
             await session.FillFirstAsync(number, cancellationToken);

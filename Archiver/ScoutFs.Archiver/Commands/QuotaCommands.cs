@@ -122,7 +122,7 @@ internal static class QuotaCommands
     private static async Task<ulong> FindProjectAsync(IArchiveVolume volume, string text, CancellationToken end)
     {
         if (ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ulong id))
-            return id;
+            return id > 0 ? id : throw Operands.Refusal("0 stands for no project. Give the ID of a project.");
         _ = await Operands.FolderOfAsync(volume, text, end);
         return await volume.FindAsync(text, end) is { Project: > 0 and var project }
             ? project

@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
@@ -18,17 +19,26 @@ namespace ScoutFs.Archiver.Retention;
 /// <remarks>
 /// <para>A file's record has its own period, so no change of a rule shortens it. All other inodes get the longest
 /// period of any rule that the catalogue still knows, because the paths of old files lead through them.</para>
+/// <para>A file can be deleted before an archiver has applied a new rule or the move of its folder. So a record also
+/// gets the period that the current rules give to its path.</para>
 /// <para>Each period has a <see cref="ClockLog"/> of its own, so a wrong clock expires nothing.</para>
 /// </remarks>
+/// <param name="volume">The volume.</param>
 /// <param name="store">The first store.</param>
 /// <param name="fsid">The volume's number in the archive.</param>
 /// <param name="now">The start of the cleaning.</param>
 /// <param name="period">The archive's retention period.</param>
-internal sealed class RuleRetention(ArchiveView store, ulong fsid, ClockLog.Entry now, TimeSpan period)
+internal sealed class RuleRetention(
+    IArchiveVolume volume, ArchiveView store, ulong fsid, ClockLog.Entry now, TimeSpan period)
 {
     private static readonly RetentionLimit Any = new(long.MaxValue, ulong.MaxValue);
 
     private readonly Dictionary<int, RetentionLimit> _limits = [];
+    private readonly RecordedPaths _paths = new(volume, store, fsid);
+
+    // The periods that the current rules add, for the records of one inode.
+    private readonly Dictionary<InodeRecord, int> _extended = new(ReferenceEqualityComparer.Instance);
+    private VolumePolicy _policy = new();
     private Dictionary<string, int> _current = [];
     private int _longest;
 
@@ -40,9 +50,9 @@ internal sealed class RuleRetention(ArchiveView store, ulong fsid, ClockLog.Entr
 
     /// <summary>Reads the rules of the volume and of its history, and notes the clock for each period.</summary>
     /// <exception cref="NodeException">A rule cannot be shortened.</exception>
-    public async Task LoadAsync(IArchiveVolume volume, CancellationToken cancellationToken)
+    public async Task LoadAsync(CancellationToken cancellationToken)
     {
-        var policy = await volume.GetPolicyAsync(isFresh: true, cancellationToken);
+        var policy = _policy = await volume.GetPolicyAsync(isFresh: true, cancellationToken);
         if (Shortened.Count > 0 && policy.Fault is { } fault)
             throw new NodeException(fault);
         _current = policy.Rules.ToDictionary(rule => rule.Name!, rule => rule.KeepDays ?? 0);
@@ -59,8 +69,31 @@ internal sealed class RuleRetention(ArchiveView store, ulong fsid, ClockLog.Entr
     /// <summary>Prepares <see cref="LimitOf(InodeRecord)"/> for the records of an inode.</summary>
     public async ValueTask LoadAsync(IReadOnlyList<InodeRecord> records, CancellationToken cancellationToken)
     {
+        _extended.Clear();
         foreach (var record in records)
             await LoadAsync(DaysOf(record), cancellationToken);
+    }
+
+    /// <summary>Applies the current rules to records of that inode whose copies would otherwise be deleted.</summary>
+    /// <returns>Whether a period has become longer.</returns>
+    public async ValueTask<bool> ExtendByPathAsync(IEnumerable<InodeRecord> records, CancellationToken end)
+    {
+        int most = _current.Values.DefaultIfEmpty().Max();
+        foreach (var record in records.Where(record => record.Copy is not null && DaysOf(record) < most))
+        {
+            var names = (await volume.GetNamesAsync(end)).Shared;
+            var file = record.ToState() with { Size = record.Size, Uid = record.Uid };
+            foreach (var link in record.Links)
+            {
+                int days = await _paths.FindAsync(link, end) is not { } path
+                    ? most
+                    : Placements.Of(_policy, [path], file, names)?.KeepDays ?? 0;
+                if (days > DaysOf(record))
+                    _extended[record] = days;
+            }
+        }
+
+        return _extended.Count > 0;
     }
 
     /// <summary>Where the period of a record begins, if that is before the archive's.</summary>
@@ -90,6 +123,7 @@ internal sealed class RuleRetention(ArchiveView store, ulong fsid, ClockLog.Entr
 
     private int DaysOf(InodeRecord record) =>
         !record.ToState().IsFile ? (record.IsGone ? 0 : _longest)
+        : _extended.TryGetValue(record, out int longer) ? longer
         : record.Placement is { KeepRule: { } rule, KeepDays: var days } ? DaysOf(rule, days)
         : 0;
 

@@ -36,6 +36,14 @@ internal sealed class Applications(World world, SimVolume volume)
         world.Scheduler.Log($"v{volume.Id} remove", $"{path}: inode {inode.Ino}");
     }
 
+    /// <summary>Renames a file or a directory.</summary>
+    public void Move(string path, string newPath)
+    {
+        var (ino, (directory, name)) = (volume.Find(path)!.Ino, Prepare(path));
+        Link(path, newPath);
+        volume.Unlink(ino, directory, name);
+    }
+
     /// <summary>Adds a hard link in place of any file with that name.</summary>
     public void Link(string path, string newPath)
     {

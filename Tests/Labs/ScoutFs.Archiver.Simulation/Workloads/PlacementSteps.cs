@@ -10,7 +10,7 @@ using ScoutFs.Archiver.Simulation.Scheduling;
 namespace ScoutFs.Archiver.Simulation.Workloads;
 
 /// <summary>The steps of a <see cref="PolicyRun"/> that clean, and that lose, reorder and check stores.</summary>
-internal sealed class PlacementSteps(World world, PlacementModel model)
+internal sealed class PlacementSteps(World world, PolicyModel policy, PlacementModel model)
 {
     private Choices Choices => world.Choices;
 
@@ -61,7 +61,23 @@ internal sealed class PlacementSteps(World world, PlacementModel model)
     /// <summary>Narrows the stores, which nothing else may do.</summary>
     public async Task DropSurplusAsync(Node node)
     {
+        // With outdated records, it may refuse or keep copies, but must drop none that a file needs now.
+        var before = ListCopies().FindAll(one => Volume.Files.Any(
+            file => file.Content == one.Content && model.StoresOf(file).Contains(one.Store.Name)));
+        foreach (var service in world.Running.ToList())
+            service.Job.Kill();
+        var early = await new Request(node, "clean", "--drop-surplus") { MayFail = true }.RunAsync(world);
+        if (before.Except(ListCopies()).Any())
+            throw new ViolationException("a copy is dropped that the current rules require", $"{early}");
         await CatchUpAsync(node);
+        if (policy.Rules.Values.Any(rule => rule.Stores is not null && Volume.Find(rule.Folder) is null))
+        {
+            var refusal = await new Request(node, "clean", "--drop-surplus") { MayFail = true }.RunAsync(world);
+            if (!refusal.Prints("Nothing was cleaned"))
+                throw new ViolationException("copies are dropped while a rule lacks its folder", $"{refusal}");
+            return;
+        }
+
         var surplus = (
             from file in Volume.Files
             from store in Stores

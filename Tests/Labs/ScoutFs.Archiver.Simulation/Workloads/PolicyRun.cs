@@ -35,7 +35,7 @@ internal sealed class PolicyRun(World world)
         _model = new PolicyModel(Volume);
         _placement = new PlacementModel(world.Site, _model);
         world.PlacedCopies = _placement.LeastCopiesOf;
-        var stores = new PlacementSteps(world, _placement);
+        var stores = new PlacementSteps(world, _model, _placement);
         Func<Node, Task>[] rare = [stores.AgeAsync, stores.AgeAsync, stores.DropSurplusAsync, stores.ChangeStoreAsync];
         _ = await new Request(_nodes[0], "init").RunAsync(world);
         for (int count = 0; count < 5; count++)

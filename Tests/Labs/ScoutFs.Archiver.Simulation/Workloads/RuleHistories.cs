@@ -43,6 +43,39 @@ internal sealed class RuleHistories(World world, Node node)
         Require(!Stores.Exists(store => Has(store, raw)), "a version stays after the rule's period");
     }
 
+    // No archiver visits the files between the rule, or the move, and their deletion.
+    public async Task KeepUnvisitedAsync(bool isIncremental)
+    {
+        _node = _node with { CleansIncrementally = isIncremental };
+        var (old, moved, other) = (Write("raw/day/take"), Write("new/take"), Write("other/take"));
+        await RunAsync("run", "--once");
+        await RunAsync("policy", "set", "raw", "--folder", Node.PathOf("raw"), "--keep", "6d");
+        Files.Move("new", "raw/new");
+        foreach (string path in (string[])["raw/day", "raw/new/take", "other"])
+            Files.Remove(path);
+        await CleanDailyAsync(4);
+        Require(Stores.All(store => Has(store, old) && Has(store, moved)), "a rule misses a deleted file");
+        Require(!Has(Stores[0], other), "a rule keeps a file of another folder");
+        await CleanDailyAsync(5);
+        Require(!Has(Stores[0], old) && !Has(Stores[0], moved), "a version stays after the rule's period");
+    }
+
+    public async Task DropAfterMoveAsync()
+    {
+        var (moved, master) = (Write("new/take"), Write("master/take"));
+        await RunAsync("run", "--once");
+        await RunAsync("policy", "set", "one", "--stores", "primary");
+        await RunAsync("policy", "set", "master", "--folder", Node.PathOf("master"), "--stores", "all");
+        await RunAsync("run", "--once");
+        Files.Move("new", "master/new");
+        var early = await TryAsync("clean", "--drop-surplus");
+        Require(early.Job.ExitCode == 1 && Has(Stores[1], moved), $"a moved file loses its copy: {early}");
+        Files.Move("master", "masters");
+        await RunAsync("run", "--once");
+        var lost = await TryAsync("clean", "--drop-surplus");
+        Require(lost.Prints("rule master") && Has(Stores[1], master), $"a renamed folder loses its copies: {lost}");
+    }
+
     public async Task ShortenAsync()
     {
         var (raw, film) = (Write("raw/take"), Write("film/take"));
@@ -124,6 +157,7 @@ internal sealed class RuleHistories(World world, Node node)
         world.Damage(Stores[0], file.Tag!.Copy!.Key, Fault.Corrupt);
         var drop = await TryAsync("clean", "--drop-surplus");
         Require(drop.Job.ExitCode == 1 && Has(Stores[1], file.Content!), $"the last good copy is dropped: {drop}");
+        Require((await TryAsync("status", "--json")).Prints("archive-damaged"), "the bad copy is not reported");
     }
 
     public async Task RemoveFirstAsync()

@@ -5,7 +5,6 @@ using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Merging;
 using ScoutFs.Archiver.Planning;
-using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
 
