@@ -23,7 +23,8 @@ if (args is [] or ["build" or "check" or "whitespace" or "test" or "test-system"
     Environment.SetEnvironmentVariable("DOTNET_EnableWriteXorExecute", "0");
 }
 
-string[] Programs = ["Admin/ScoutFs.Cli", "Archiver/ScoutFs.Archiver", "Driver/ScoutFs.Service"];
+string[] Programs =
+    ["Admin/ScoutFs.Cli", "Archiver/ScoutFs.Archiver", "Driver/ScoutFs.Service", "Admin/ScoutFs.WebConsole"];
 
 // Test projects by tier. `test` runs every project that is not a system test.
 string[] UnitTests =

@@ -9,8 +9,8 @@ internal static class FilesDocument
 {
     private static readonly XNamespace Wix = "http://schemas.microsoft.com/wix/2006/wi";
 
-    // Product.wxs declares these itself, because the service and the custom actions refer to them.
-    private static readonly string[] Named = ["scoutfs.exe", "scoutfsd.exe"];
+    // Product.wxs declares these itself, because the services and the custom actions refer to them.
+    private static readonly string[] Named = ["scoutfs.exe", "scoutfsd.exe", "scoutfs-console.exe"];
 
     /// <summary>Writes the document.</summary>
     /// <exception cref="PackageException">A program is missing.</exception>

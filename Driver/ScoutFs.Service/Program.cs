@@ -109,7 +109,7 @@ internal static class Program
             if (OperatingSystem.IsWindows())
                 DriveOptions.RequirePossible(plan.Options);
             if (plan.MetricsAddress is not null)
-                _ = new MetricsCredentials(plan.Metrics);
+                _ = new ListenerCredentials(plan.Metrics);
             return ExitCodes.Success;
         }
 
@@ -221,7 +221,7 @@ internal static class Program
         using var unmounted = new CancellationTokenSource();
         var archiver = plan.Archiver.Length == 0
             ? Task.CompletedTask
-            : new ArchiverSupervisor(ArchiverSupervisor.InstalledProgram, plan.Archiver, TimeProvider.System, logger)
+            : new ArchiverSupervisor(CompanionPrograms.Archiver, plan.Archiver, TimeProvider.System, logger)
             {
                 HostShutdown = hostShutdown,
             }.RunAsync(unmounted.Token);

@@ -147,6 +147,7 @@ internal sealed partial class DebianPackage
     {
         Write("lib/systemd/system/scoutfs@.service", Read("scoutfs@.service"));
         Write($"lib/systemd/system/{Archiver}.service", Read($"{Archiver}.service"));
+        Write("lib/systemd/system/scoutfs-console.service", Read("scoutfs-console.service"));
         Write("lib/systemd/system/scoutfs-forward-recalls@.service", Read("scoutfs-forward-recalls@.service"));
         Write("etc/scoutfs/scoutfs.json", Read("scoutfs.json"));
     }

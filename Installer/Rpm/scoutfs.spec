@@ -35,7 +35,8 @@ Suggests: fence-agents-all, fuse3
 %description
 ScoutFS is a clustered filesystem for hierarchical storage management (HSM).
 This package contains the programs that create, check and mount volumes, the
-archiver, and their systemd units. The kernel module scoutfs is not required.
+archiver, the web console, and their systemd units. The kernel module scoutfs
+is not required.
 
 %install
 mkdir -p '%{buildroot}'
@@ -52,7 +53,7 @@ chmod 755 .%{programs}/*.so
 %preun
 if [ "$1" = 0 ]; then
 %{require_unmounted}
-if [ -d /run/systemd/system ]; then systemctl stop 'scoutfs-forward-recalls@*.service' || :; fi
+if [ -d /run/systemd/system ]; then systemctl stop 'scoutfs-forward-recalls@*.service' scoutfs-console.service || :; fi
 fi
 
 %postun
@@ -62,7 +63,7 @@ if [ -d /run/systemd/system ]; then systemctl daemon-reload || :; fi
 if [ -d /run/systemd/system ]; then
   systemctl daemon-reload || :
   if systemctl --quiet is-enabled scoutfs-archiver.service; then systemctl start scoutfs-archiver.service || :; fi
-  systemctl try-restart 'scoutfs-forward-recalls@*.service' || :
+  systemctl try-restart 'scoutfs-forward-recalls@*.service' scoutfs-console.service || :
 fi
 
 %files

@@ -50,10 +50,14 @@ internal static class DaemonPath
             return program;
         MakeExecutable(program);
 
-        // The daemon starts the archiver if it is configured to.
-        string archiver = Path.Combine(Path.GetDirectoryName(program)!, "scoutfs-archiver");
-        if (File.Exists(archiver))
-            MakeExecutable(archiver);
+        // The daemon may start the archiver, and "up" the console, which starts scoutfs.
+        foreach (string name in (string[])["scoutfs-archiver", "scoutfs-console", "scoutfs"])
+        {
+            string companion = Path.Combine(Path.GetDirectoryName(program)!, name);
+            if (File.Exists(companion))
+                MakeExecutable(companion);
+        }
+
         return program;
     }
 

@@ -37,6 +37,9 @@ internal sealed record NodeRequest(string Meta, string Data, string MountPoint)
     /// <summary>Suppresses progress output, for when several nodes start concurrently.</summary>
     public bool IsQuiet { get; init; }
 
+    /// <summary>The configuration of an archiver that the daemon runs; null: none.</summary>
+    public string? Archiver { get; init; }
+
     /// <summary>Builds the command line for <c>scoutfsd</c>.</summary>
     public IReadOnlyList<string> ToArguments()
     {
@@ -53,6 +56,8 @@ internal sealed record NodeRequest(string Meta, string Data, string MountPoint)
             arguments.AddRange(["-o", options]);
         if (IsTakeOver)
             arguments.Add("--take-over");
+        if (Archiver is not null)
+            arguments.AddRange(["--archiver", Archiver]);
         return arguments;
     }
 }

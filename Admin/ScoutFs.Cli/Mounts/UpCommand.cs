@@ -7,6 +7,7 @@ using System.Threading.Tasks;
 using ScoutFs.AdminApi;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Mounts;
 
@@ -43,6 +44,11 @@ internal static class UpCommand
                 + "as by default on Windows, they get that letter and the following ones. [default: 1]",
             HelpName = "COUNT",
         };
+        var archive = new Option<bool>("--archive")
+        {
+            Description = "Also run an archiver on each node, with the directory DIR.archive as its store, and the web "
+                + "console.",
+        };
         var options = MountCommand.OptionsOption();
         var takeOver = MountCommand.TakeOverOption();
         var command = new CliCommand(
@@ -54,6 +60,7 @@ internal static class UpCommand
             Examples =
             {
                 new("up", "Create and mount a volume in your home directory"),
+                new("up --archive", "The same with an archiver and the web console"),
                 new("up /mnt/trial --size 100G", "Choose the mount point and size"),
                 new("up --nodes 3", "Run a three-node cluster on this host to try failover"),
                 new("up /mnt/trial --meta /dev/sdb --data /dev/sdc", "Mount devices that mkfs has formatted"),
@@ -65,16 +72,19 @@ internal static class UpCommand
                 "A new volume is stored in two sparse image files next to DIR. To remove it, stop \"up\" and delete "
                 + "the images and DIR. Ctrl-C unmounts cleanly and waits while the volume is busy; a second Ctrl-C "
                 + "forces the unmount. After a crash, the next \"up\" recovers the volume automatically.",
+                "With --archive, the data of released files is only in DIR.archive. Keep it as long as the images.",
             },
             FindLastNote = static () => DaemonPath.Note,
         };
         command.Add(directory);
-        foreach (var option in new Option[] { meta, data, size, nodes, options, takeOver })
+        foreach (var option in new Option[] { meta, data, size, nodes, archive, options, takeOver })
             command.Add(option);
         command.Validators.Add(result =>
         {
             if (result.GetValue(meta) is null != result.GetValue(data) is null)
                 result.AddError("--meta and --data must be given together");
+            if (result.GetValue(archive) && result.GetValue(meta) is not null)
+                result.AddError("--archive is for trial volumes; with --meta, use \"scoutfs-archiver init\" instead");
             if (result.GetValue(nodes) is < 1 or > FormatConstants.QuorumSlots)
                 result.AddError($"--nodes takes 1 to {FormatConstants.QuorumSlots}");
         });
@@ -84,7 +94,7 @@ internal static class UpCommand
             string mountPoint = MountPointPath.Resolve(parse.GetValue(directory) ?? UpMountPoints.Default(nodeCount));
             var images = parse.GetValue(meta) is { } metaPath
                 ? new UpImages(metaPath, parse.GetValue(data)!) { NodeCount = nodeCount }
-                : UpImages.Beside(mountPoint, nodeCount);
+                : UpImages.Beside(mountPoint, nodeCount) with { HasArchive = parse.GetValue(archive) };
             var request = new NodeRequest(images.Meta, images.Data, mountPoint)
             {
                 Options = parse.GetValue(options) ?? [],
@@ -105,12 +115,15 @@ internal static class UpCommand
         ulong? sizeBytes,
         CancellationToken cancellationToken)
     {
+        using var archive = UpArchive.Find(console, images, [request.MountPoint]);
         await NodeStart.PrepareAsync(console, request, cancellationToken);
         using (var running = await NodeAdminClient.FindAsync(request.MountPoint, cancellationToken))
         {
             if (running is not null)
             {
                 console.Print($"A volume is already mounted at {request.MountPoint}.");
+                if (archive is not null)
+                    throw new VolumeException(FsError.DeviceBusy, "Unmount it, and then repeat this command.");
                 PrintExamples(console, request.MountPoint);
                 return 0;
             }
@@ -121,11 +134,14 @@ internal static class UpCommand
         UpMountPoints.CreateParent(request.MountPoint);
         await images.PrepareAsync(console, sizeBytes, cancellationToken);
         UpMountPoints.Create(request.MountPoint);
+        archive?.Prepare();
 
-        var (process, report) = await NodeStart.RunAsync(console, request, cancellationToken);
+        var (process, report) = await NodeStart.RunAsync(
+            console, request with { Archiver = archive?.ConfigurationOf(0) }, cancellationToken);
         using (process)
         using (var client = NodeAdminClient.Connect(report.SocketPath!))
         {
+            await (archive?.StartAsync(cancellationToken) ?? Task.CompletedTask);
             var session = new UpSession(console, process, client, request.MountPoint, images);
             return await session.RunAsync(Introduce, cancellationToken);
         }
@@ -135,7 +151,9 @@ internal static class UpCommand
             console.Print($"Mounted at {request.MountPoint}");
             console.Print($"  metadata  {images.Meta}");
             console.Print($"  data      {images.Data}");
-            PrintExamples(console, request.MountPoint);
+            if (archive is null)
+                PrintExamples(console, request.MountPoint);
+            archive?.Introduce();
             console.Print(string.Empty);
         }
     }
@@ -148,11 +166,13 @@ internal static class UpCommand
         CancellationToken cancellationToken)
     {
         string[] mountPoints = UpMountPoints.OfNodes(request.MountPoint, images.NodeCount);
+        using var archive = UpArchive.Find(console, images, mountPoints);
         var requests = mountPoints.Select((mountPoint, nr) => request with
         {
             MountPoint = mountPoint,
             Options = [.. request.Options, string.Create(CultureInfo.InvariantCulture, $"cluster,quorum_slot_nr={nr}")],
             IsQuiet = true,
+            Archiver = archive?.ConfigurationOf(nr),
         }).ToArray();
         foreach (var one in requests)
         {
@@ -165,7 +185,10 @@ internal static class UpCommand
         await images.PrepareAsync(console, sizeBytes, cancellationToken);
         foreach (string mountPoint in mountPoints)
             UpMountPoints.Create(mountPoint);
+        archive?.Prepare();
         using var nodes = new UpNodes(console, request.MountPoint, images, requests);
+        await nodes.StartAsync(cancellationToken);
+        await (archive?.StartAsync(cancellationToken) ?? Task.CompletedTask);
         return await nodes.RunAsync(Introduce, cancellationToken);
 
         void Introduce()
@@ -173,9 +196,14 @@ internal static class UpCommand
             console.Print($"{images.NodeCount} nodes have the volume mounted, as if on separate hosts:");
             foreach (string mountPoint in mountPoints)
                 console.Print($"  {mountPoint}");
-            console.Print("Changes in one directory are immediately visible in the others. From another terminal:");
-            console.Print($"  {CopyExample(mountPoints[0])}");
-            console.Print($"  {(OperatingSystem.IsWindows() ? "dir" : "ls")} {CliQuoting.Quote(mountPoints[1])}");
+            archive?.Introduce();
+            if (archive is null)
+            {
+                console.Print("Changes in one directory are immediately visible in the others. From another terminal:");
+                console.Print($"  {CopyExample(mountPoints[0])}");
+                console.Print($"  {(OperatingSystem.IsWindows() ? "dir" : "ls")} {CliQuoting.Quote(mountPoints[1])}");
+            }
+
             console.Print(string.Empty);
         }
     }

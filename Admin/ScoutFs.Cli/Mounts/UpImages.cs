@@ -40,6 +40,9 @@ internal sealed record UpImages(string Meta, string Data)
     /// <summary>Number of nodes on this host that mount the volume concurrently.</summary>
     public int NodeCount { get; init; } = 1;
 
+    /// <summary>The volume is mounted with <see cref="UpArchive"/>.</summary>
+    public bool HasArchive { get; init; }
+
     /// <summary>Image paths next to a mount point and named after it. A drive letter's images are in the home
     /// directory.</summary>
     public static UpImages Beside(string mountPoint, int nodeCount = 1)
@@ -54,8 +57,9 @@ internal sealed record UpImages(string Meta, string Data)
 
     /// <summary>The command line that mounts these devices again.</summary>
     public string CommandFor(string mountPoint) => $"{CliQuoting.Program} up "
-        + (NodeCount == 1 ? "" : $"--nodes {NodeCount} ") + CliQuoting.Quote(mountPoint)
-        + (this == Beside(mountPoint, NodeCount)
+        + (HasArchive ? "--archive " : "") + (NodeCount == 1 ? "" : $"--nodes {NodeCount} ")
+        + CliQuoting.Quote(mountPoint)
+        + (this with { HasArchive = false } == Beside(mountPoint, NodeCount)
             ? ""
             : $" --meta {CliQuoting.Quote(Meta)} --data {CliQuoting.Quote(Data)}");
 

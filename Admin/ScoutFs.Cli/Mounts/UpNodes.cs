@@ -35,14 +35,12 @@ internal sealed class UpNodes : IDisposable
         _place = MountPointPath.IsDrive(directory) ? $"{directory} to {_nodes[^1].MountPoint}" : directory;
     }
 
-    /// <summary>Mounts on all nodes, displays them until interrupted, and unmounts.</summary>
+    /// <summary>Displays the mounted nodes until interrupted, and unmounts.</summary>
     /// <param name="introduce">Prints the mount points.</param>
-    /// <param name="cancellationToken">Cancels the startup.</param>
+    /// <param name="cancellationToken">Canceled by an interrupt that arrived before this call.</param>
     /// <returns>The program's exit code.</returns>
     public async Task<int> RunAsync(Action introduce, CancellationToken cancellationToken)
     {
-        await _console.Output.FlushAsync(cancellationToken);
-        await StartAsync(cancellationToken);
         _console.Interrupted = count => _interrupts.Writer.TryWrite(count);
         using var cancelled = cancellationToken.Register(() => _interrupts.Writer.TryWrite(1));
         using var leaving = new CancellationTokenSource();
@@ -63,8 +61,11 @@ internal sealed class UpNodes : IDisposable
             node.Dispose();
     }
 
-    private async Task StartAsync(CancellationToken cancellationToken)
+    /// <summary>Mounts on all nodes.</summary>
+    public async Task StartAsync(CancellationToken cancellationToken)
     {
+        await _console.Output.FlushAsync(cancellationToken);
+
         // Each of two nodes is a quorum by itself. If both were elected at once, one would fence the other.
         if (_nodes.Length == 2)
         {

@@ -48,6 +48,13 @@ internal static class IndexSearch
         return KeyRanges.Of(all);
     }
 
+    /// <summary>The inodes that ever had a name in a directory.</summary>
+    public static async Task<KeyRanges> FindEntriesAsync(
+        this CatalogueSnapshot catalogue, ulong directory, CancellationToken cancellationToken) =>
+        await TryFindAsync(catalogue, new KeyRanges([IndexEntries.RangeOf(directory)]), cancellationToken) is { } found
+            ? KeyRanges.Of(found)
+            : KeyRanges.Inodes;
+
     /// <summary>The inodes whose records name some of the volume's objects or containers.</summary>
     public static async Task<KeyRanges> FindUsersAsync(
         this CatalogueSnapshot catalogue, IReadOnlyCollection<string> objects, CancellationToken cancellationToken)

@@ -15,7 +15,7 @@ namespace ScoutFs.Archiver.Commands;
 internal static class CopyText
 {
     /// <summary>Says which stores have it, by its length, and which of them a release requires.</summary>
-    public static async Task<IReadOnlyList<string>> DescribeAsync(
+    public static async Task<IReadOnlyList<(string Name, string Text)>> DescribeAsync(
         ContentsArchive contents, CopyRecord copy, ReleaseSettings policy, CancellationToken cancellationToken)
     {
         var stores = contents.Store.Set.All;
@@ -23,15 +23,15 @@ internal static class CopyText
         {
             bool isThere = await contents.IsThereAsync(copy, cancellationToken);
             string key = (await contents.FindKeysAsync(copy, cancellationToken))[0];
-            return [$"copy     {key}{(isThere ? "" : " IS MISSING: run verify")}"];
+            return [("copy", $"{key}{(isThere ? "" : " IS MISSING: run verify")}")];
         }
 
-        string[] states = await Task.WhenAll(stores.Select(async store =>
-            $"store    {store.Label.Name} ({store.Name}): {await FindStateAsync(store)}"));
+        var states = await Task.WhenAll(stores.Select(async store =>
+            ("store", $"{store.Label.Name} ({store.Name}): {await FindStateAsync(store)}")));
         string named = policy.Stores.Count == 0 ? "" : $", including {string.Join(", ", policy.Stores)}";
         var set = contents.Store.Set;
         string needs = $"{policy.RequiredCopies(set)} of {set.Holding(policy.Placement).Count()} copies{named}";
-        return [$"copy     {copy.Key}", .. states, $"needs    {needs}"];
+        return [("copy", copy.Key), .. states, ("needs", needs)];
 
         async Task<string> FindStateAsync(ArchiveStore store)
         {

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.CommandLine;
 using System.Linq;
+using System.Text.Json.Nodes;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
@@ -28,67 +29,93 @@ internal static class ExplainCommand
             + "directory, it shows the rules.");
         var paths = command.AddOperand<string[]>("PATH", ArgumentArity.OneOrMore, "Files or directories.");
         _ = command.AddConfig();
+        var json = command.AddFlag("--json", "Print a JSON object for each path, one per line.");
         return command.WithSession((session, parse, cancellationToken) =>
-            RunAsync(session, parse.GetRequiredValue(paths), cancellationToken));
+            RunAsync(session, parse.GetRequiredValue(paths), parse.GetValue(json), cancellationToken));
     }
 
     private static async Task<int> RunAsync(
-        ArchiverSession session, string[] paths, CancellationToken cancellationToken)
+        ArchiverSession session, string[] paths, bool isJson, CancellationToken cancellationToken)
     {
         await session.WarnOfPathsAsync(cancellationToken);
-        var contents = new ContentsArchive(session.Volume, session.Store, readsBack: false);
-        var excluded = new ExcludedPaths(session.Settings.Archive.Exclude);
         int exitCode = ExitCodes.Success;
         foreach (string path in paths)
         {
-            Console.WriteLine(NameText.Escape(path));
-            ulong ino = await session.Volume.FindPathAsync(path, cancellationToken);
-            if (ino == 0
-                || await excluded.PlanAsync(
-                    session.Volume, ino, cancellationToken) is not var (inode, tag, plan, isExcluded))
+            var facts = new JsonArray();
+            if (!isJson)
+                Console.WriteLine(NameText.Escape(path));
+            bool exists = await ExplainAsync(session, path, Add, cancellationToken);
+            exitCode = exists ? exitCode : ExitCodes.Failed;
+            if (isJson)
+            {
+                Console.WriteLine(new JsonObject
+                {
+                    ["path"] = NameText.Readable(path),
+                    ["exists"] = exists,
+                    ["facts"] = facts,
+                }.ToJsonString());
+            }
+            else if (!exists)
             {
                 Console.WriteLine("  There is no such file on the volume.");
-                exitCode = ExitCodes.Failed;
-                continue;
             }
 
-            foreach (string line in await ListRulesAsync(session, inode, cancellationToken))
-                Console.WriteLine(NameText.Escape($"  rule     {line}"));
-            if (inode.IsDirectory)
-                continue;
-            Console.WriteLine($"  inode    {ino}, data_version {inode.DataVersion}, {inode.Size} bytes, "
-                + $"{inode.OnlineBlocks} blocks online, {inode.OfflineBlocks} offline");
-            var policy = await session.Settings.Release.ForFileAsync(session.Volume, inode, cancellationToken);
-            if (tag?.Copy is { } copy)
+            void Add(string name, string text)
             {
-                foreach (string line in await CopyText.DescribeAsync(contents, copy, policy, cancellationToken))
-                    Console.WriteLine($"  {NameText.Escape(line)}");
-                Console.WriteLine($"  sha256   {copy.Sha256}");
+                facts.Add((JsonNode)new JsonObject { ["name"] = name, ["text"] = NameText.Readable(text) });
+                if (!isJson)
+                    Console.WriteLine(NameText.Escape($"  {name,-8} {text}"));
             }
-
-            var described = await session.Volume.DescribeAsync([ino], cancellationToken);
-            string? loss = described is [var file] ? await FindLossAsync(contents, file, cancellationToken) : null;
-            Console.WriteLine(
-                loss is null ? $"  archive  {Describe(plan.Step)}: {plan.Reason}" : $"  archive  incomplete: {loss}");
-            var kept = await KeptFiles.FindAsync(session.Volume, described, cancellationToken);
-
-            // A rule with an age releases the file in the end, whatever its size.
-            var now = session.Time.GetUtcNow() + (policy.ReleaseAfter ?? TimeSpan.Zero);
-            string? held = kept.GetValueOrDefault(ino)?.Text
-                ?? FilePlan.WhyNotRelease(inode, tag, isExcluded, policy, now)
-                ?? policy.FindConflict(session.Stores)
-                ?? (loss is null ? null : "Its copy is missing.")
-                ?? await LinuxReaders.WhyNotReleaseAsync(session.Volume, session.Settings.Release, cancellationToken);
-            string when = policy.ReleaseAfter is { } age && tag is not null
-                ? $"from {ClockLog.TextOf(FilePlan.LastUse(inode, tag.Used, now - age) + (long)age.TotalSeconds)}"
-                : $"when the volume is {session.Settings.Release.StartPercent} % full";
-            Console.WriteLine(NameText.Escape(held is null
-                ? $"  release  {when}"
-                    + (policy.KeepFirst == 0 ? "" : $", except for its first {policy.KeepFirst} bytes")
-                : $"  release  no: {held}"));
         }
 
         return exitCode;
+    }
+
+    // Returns false if the path does not exist.
+    private static async Task<bool> ExplainAsync(
+        ArchiverSession session, string path, Action<string, string> add, CancellationToken cancellationToken)
+    {
+        var contents = new ContentsArchive(session.Volume, session.Store, readsBack: false);
+        var excluded = new ExcludedPaths(session.Settings.Archive.Exclude);
+        ulong ino = await session.Volume.FindPathAsync(path, cancellationToken);
+        if (ino == 0
+            || await excluded.PlanAsync(session.Volume, ino, cancellationToken)
+                is not var (inode, tag, plan, isExcluded))
+            return false;
+
+        foreach (string line in await ListRulesAsync(session, inode, cancellationToken))
+            add("rule", line);
+        if (inode.IsDirectory)
+            return true;
+        add("inode", $"{ino}, data_version {inode.DataVersion}, {inode.Size} bytes, "
+            + $"{inode.OnlineBlocks} blocks online, {inode.OfflineBlocks} offline");
+        var policy = await session.Settings.Release.ForFileAsync(session.Volume, inode, cancellationToken);
+        if (tag?.Copy is { } copy)
+        {
+            foreach (var (name, text) in await CopyText.DescribeAsync(contents, copy, policy, cancellationToken))
+                add(name, text);
+            add("sha256", copy.Sha256);
+        }
+
+        var described = await session.Volume.DescribeAsync([ino], cancellationToken);
+        string? loss = described is [var file] ? await FindLossAsync(contents, file, cancellationToken) : null;
+        add("archive", loss is null ? $"{Describe(plan.Step)}: {plan.Reason}" : $"incomplete: {loss}");
+        var kept = await KeptFiles.FindAsync(session.Volume, described, cancellationToken);
+
+        // A rule with an age releases the file in the end, whatever its size.
+        var now = session.Time.GetUtcNow() + (policy.ReleaseAfter ?? TimeSpan.Zero);
+        string? held = kept.GetValueOrDefault(ino)?.Text
+            ?? FilePlan.WhyNotRelease(inode, tag, isExcluded, policy, now)
+            ?? policy.FindConflict(session.Stores)
+            ?? (loss is null ? null : "Its copy is missing.")
+            ?? await LinuxReaders.WhyNotReleaseAsync(session.Volume, session.Settings.Release, cancellationToken);
+        string when = policy.ReleaseAfter is { } age && tag is not null
+            ? $"from {ClockLog.TextOf(FilePlan.LastUse(inode, tag.Used, now - age) + (long)age.TotalSeconds)}"
+            : $"when the volume is {session.Settings.Release.StartPercent} % full";
+        add("release", held is null
+            ? when + (policy.KeepFirst == 0 ? "" : $", except for its first {policy.KeepFirst} bytes")
+            : $"no: {held}");
+        return true;
     }
 
     /// <summary>Says why the stores lack data that the file's xattrs promise; null: they do not, as far as is known.

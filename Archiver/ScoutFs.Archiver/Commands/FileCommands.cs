@@ -60,6 +60,21 @@ internal static class FileCommands
         Verb.Unpin,
         (session, _, _) => Task.FromResult<IFileOperation>(new FilePinning(session.Volume, recall: null)));
 
+    // The release that follows reports each file that still has no copy.
+    private static async Task CopyFirstAsync(
+        ArchiverSession session, string[] paths, FileOutput output, CancellationToken cancellationToken)
+    {
+        var archiving = await FileOperations.MakeArchivingAsync(session, output.Report, cancellationToken);
+        var walk = new TreeWalk(session.Volume, archiving, (file, _, result) =>
+        {
+            if (result.Outcome == FileOutcome.Failed && file.Ino != 0)
+                output.Note($"{file.Path}: {result.Message}");
+        })
+        { BatchCount = session.Settings.Archive.BatchCount };
+        await walk.RunAsync(paths, cancellationToken);
+        await FileOperations.ReplicateAsync(session, output, cancellationToken);
+    }
+
     private static Command Create(
         ArchiverHost host,
         string name,
@@ -73,6 +88,9 @@ internal static class FileCommands
             ArgumentArity.OneOrMore, "Files of the volume. A directory stands for all files below it.");
         var noWait = verb == Verb.Recall
             ? command.AddFlag("--no-wait", "Leave the work to the running archiver, and return immediately.")
+            : null;
+        var copy = name == "release"
+            ? command.AddFlag("--copy", "Run \"archive\" on the files first. Only for administrators.")
             : null;
         _ = command.AddConfig();
         var json = command.AddFlag("--json", FileOutput.JsonHelp);
@@ -90,6 +108,8 @@ internal static class FileCommands
             };
             return await output.RunAsync(async () =>
             {
+                if (copy is not null && parse.GetValue(copy))
+                    await CopyFirstAsync(session, parse.GetRequiredValue(paths), output, cancellationToken);
                 await walk.RunAsync(parse.GetRequiredValue(paths), cancellationToken);
                 if (name == "archive")
                     await FileOperations.ReplicateAsync(session, output, cancellationToken);
@@ -98,6 +118,8 @@ internal static class FileCommands
 
         Task<int> RequestAsync(ParseResult parse, CancellationToken cancellationToken)
         {
+            if (copy is not null && parse.GetValue(copy))
+                throw Operands.Refusal("Only an administrator can use --copy. The archiver copies files by itself.");
             bool isDetached = noWait is not null && parse.GetValue(noWait);
             var output = new FileOutput(isDetached ? "requested" : done, parse.GetValue(json));
             var requests = new UserRequests(output) { IsDetached = isDetached };

@@ -11,6 +11,7 @@ using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Processes;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Commands;
@@ -43,7 +44,7 @@ internal static class RunCommand
                 host,
                 parse.GetValue(config),
                 parse.GetValue(once),
-                parse.GetValue(untilEof) ? CancelAtEof(cancellationToken) : cancellationToken));
+                parse.GetValue(untilEof) ? StandardInput.CancelAtEof(cancellationToken) : cancellationToken));
     }
 
     /// <summary>Runs work, and waits only a limited time after cancellation: a blocked system call ignores it.
@@ -62,27 +63,6 @@ internal static class RunCommand
         if (!running.IsCompleted)
             throw new StoreException("Exiting although a request to the store or the volume has not returned.");
         await running;
-    }
-
-    // The source lives as long as the process, like the thread that reads.
-    private static CancellationToken CancelAtEof(CancellationToken cancellationToken)
-    {
-        var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        new Thread(() =>
-        {
-            try
-            {
-                Console.OpenStandardInput().CopyTo(Stream.Null);
-            }
-            catch (IOException)
-            {
-                // The same as end of file.
-            }
-
-            end.Cancel();
-        })
-        { IsBackground = true, Name = "until-eof" }.Start();
-        return end.Token;
     }
 
     private static async Task<int> RunAsync(

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.CommandLine;
 using System.Globalization;
+using System.IO;
 using System.Linq;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -121,6 +122,23 @@ internal static class StatusCommand
             yield return $"Health   {problem}";
     }
 
+    // The disk of a directory or of a tape cache. A store with a fault may hang.
+    private static (long Total, long Free)? DiskOf(ArchiverSession session, StoreHealth store)
+    {
+        var settings = session.Settings.Stores.FirstOrDefault(one => one.Name == store.Name);
+        try
+        {
+            if (store.Fault is not null || settings is not { Directory.Length: > 0 })
+                return null;
+            var disk = new DriveInfo(settings.Directory);
+            return (disk.TotalSize, disk.AvailableFreeSpace);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            return null;
+        }
+    }
+
     private static JsonObject ToJson(ArchiverSession session, ArchiveStatus status, List<Problem> problems) => new()
     {
         ["volume"] = session.Settings.Volume,
@@ -149,6 +167,8 @@ internal static class StatusCommand
             ["caveat"] = store.Caveat,
             ["pending_parts"] = store.PendingParts,
             ["lag_seconds"] = (long)store.Lag.TotalSeconds,
+            ["total_bytes"] = DiskOf(session, store)?.Total,
+            ["free_bytes"] = DiskOf(session, store)?.Free,
             ["tape"] = store.Media is not { } media ? null : new JsonObject
             {
                 ["mover"] = media.Mover,

@@ -89,6 +89,10 @@ internal static class TapeCommands
         return options;
     }
 
+    /// <summary>Adds the option for programs that poll.</summary>
+    public static Option<bool> AddCached(ArchiverCommand command) =>
+        command.AddFlag("--cached", "Print what the mover last recorded, without using the library.");
+
     /// <summary>Adds --json.</summary>
     public static Option<bool> AddJson(ArchiverCommand command) =>
         command.AddFlag("--json", "Print one JSON object per line.");

@@ -66,6 +66,7 @@ internal static class TapeListCommands
     {
         var command = new ArchiverCommand(host, "list", "Lists the store's cartridges, and all others in the library.");
         var usage = command.AddFlag("--usage", "Also add up the data that is still needed, which takes longer.");
+        var cached = TapeCommands.AddCached(command);
         var (only, json) = TapeCommands.AddCommon(command);
         return command.WithAction(async (parse, end) =>
         {
@@ -74,7 +75,7 @@ internal static class TapeListCommands
             {
                 var cache = host.OpenTapeCache(store);
                 using var medium = cache.Medium;
-                var failure = await Attempt.CatchAsync(
+                var failure = parse.GetValue(cached) ? null : await Attempt.CatchAsync(
                     () =>
                         TapeCommands.ExecuteAsync(host, store, new("list", []), result => fault = result.Message, end),
                     exception => exception is TapeException);

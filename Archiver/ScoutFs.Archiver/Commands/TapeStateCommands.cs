@@ -21,13 +21,14 @@ internal static class TapeStateCommands
     public static Command CreateDrives(ArchiverHost host)
     {
         var command = new ArchiverCommand(host, "drives", "Lists the store's drives with their state and media types.");
+        var cached = TapeCommands.AddCached(command);
         var (only, json) = TapeCommands.AddCommon(command);
         return command.WithAction(async (parse, end) =>
         {
             string? fault = null;
             foreach (var store in TapeCommands.Choose(command.ReadSettings(parse), parse.GetValue(only)))
             {
-                var failure = await Attempt.CatchAsync(
+                var failure = parse.GetValue(cached) ? null : await Attempt.CatchAsync(
                     () =>
                         TapeCommands.ExecuteAsync(host, store, new("list", []), result => fault = result.Message, end),
                     exception => exception is TapeException);
@@ -35,12 +36,13 @@ internal static class TapeStateCommands
                 var cache = host.OpenTapeCache(store);
                 using var medium = cache.Medium;
                 var (status, health) = (await cache.ReadStatusAsync(end), await cache.ReadDrivesAsync(end));
+                bool isKnown = failure is null && (status.Time is not null || !parse.GetValue(cached));
                 foreach (string name in store.Tape!.Drives)
                 {
                     Print(
                         parse.GetValue(json),
                         store.Name,
-                        failure is null ? status.Drives?.FirstOrDefault(one => one.Name == name) : null,
+                        isKnown ? status.Drives?.FirstOrDefault(one => one.Name == name) : null,
                         health.FirstOrDefault(one => one.Name == name) ?? DriveHealth.New(name));
                 }
             }

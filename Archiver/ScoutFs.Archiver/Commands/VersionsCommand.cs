@@ -23,6 +23,7 @@ internal static class VersionsCommand
             ArgumentArity.OneOrMore,
             "Paths of the volume, which need not exist. A directory stands for all files below it.");
         var deleted = command.AddFlag("--deleted", "List only deleted files, and by when they were deleted.");
+        var shallow = command.AddFlag("--no-recurse", "Of a directory, list only its own entries.");
         _ = command.AddConfig();
         var from = command.AddOption(HistorySearch.FromOption());
         var json = command.AddFlag("--json", "Print a JSON object for each version, one per line.");
@@ -30,6 +31,8 @@ internal static class VersionsCommand
         {
             // Two requests find a user's own existing files.
             HistorySearch.RefuseFrom(parse.GetValue(from));
+            if (parse.GetValue(shallow))
+                throw Operands.Refusal("Only an administrator can use --no-recurse. Omit it.");
             var output = OutputOf(parse, seen: []);
             return output.RunAsync(() => new UserRequests(output).ListVersionsAsync(
                 parse.GetRequiredValue(paths), parse.GetValue(deleted), parse.GetValue(json), end));
@@ -37,6 +40,7 @@ internal static class VersionsCommand
         return command.WithSession(async (session, parse, end) =>
         {
             var listing = await VersionListing.OpenAsync(session, parse.GetValue(from), user: null, end);
+            listing.IsShallow = parse.GetValue(shallow);
             var output = OutputOf(parse, seen: null);
             return await output.RunAsync(() => listing.ListAsync(
                 parse.GetRequiredValue(paths), parse.GetValue(deleted), parse.GetValue(json), output, end));

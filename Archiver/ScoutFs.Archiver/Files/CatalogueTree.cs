@@ -62,6 +62,21 @@ internal sealed class CatalogueTree
         return tree;
     }
 
+    /// <summary>All versions of the entries of one directory, also of its subdirectories, with their names.</summary>
+    public static async IAsyncEnumerable<(string Path, ArchivedVersion Version)> ListEntriesAsync(
+        CatalogueScan catalogue, ulong directory, NameRules rules, [EnumeratorCancellation] CancellationToken end)
+    {
+        await using var snapshot = await catalogue.OpenAsync(end);
+        var inodes = await snapshot.FindEntriesAsync(directory, end);
+        await foreach (var records in catalogue.ReadAsync(snapshot, inodes, end))
+        {
+            foreach (var version in ArchivedVersion.Of(records, record => record.Links.Any(IsEntry)))
+                yield return (rules.ToShown(RecordText.Decode(version.Record.Links.First(IsEntry).Name)), version);
+        }
+
+        bool IsEntry(LinkRecord link) => link.Directory == directory;
+    }
+
     /// <summary>The state of each inode below the top, without its links outside the tree.</summary>
     public IAsyncEnumerable<InodeRecord> ReadAsync(CancellationToken cancellationToken) =>
         _kept?.ToAsyncEnumerable() ?? ScanAsync(cancellationToken);

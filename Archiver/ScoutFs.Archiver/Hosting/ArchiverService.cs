@@ -28,7 +28,7 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
 
     private readonly ArchiverSettings _settings = host.ReadSettings(config);
     private readonly DateTimeOffset _started = host.Time.GetUtcNow();
-    private MetricsListener? _metrics;
+    private WebListener? _metrics;
     private IDisposable? _nameLock;
     private CancellationTokenSource? _stop;
     private Task _explorer = Task.CompletedTask;

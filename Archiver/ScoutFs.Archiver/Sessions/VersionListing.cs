@@ -19,6 +19,9 @@ internal sealed class VersionListing(IArchiveVolume volume, HistorySearch search
 {
     private const string Deleted = "deleted";
 
+    /// <summary>A directory stands only for its own entries, including subdirectories.</summary>
+    public bool IsShallow { get; set; }
+
     /// <summary>Selects the catalogue, or a user's part of it.</summary>
     public static async Task<VersionListing> OpenAsync(
         ArchiverSession session, ulong? from, UserScope? user, CancellationToken cancellationToken)
@@ -51,9 +54,12 @@ internal sealed class VersionListing(IArchiveVolume volume, HistorySearch search
                 await ReportAsync(path, version);
                 if (!version.Inode.IsDirectory)
                     continue;
-                var tree =
-                    await CatalogueTree.FindAsync(catalogue, version.Record.Ino, long.MaxValue, long.MinValue, end);
-                await foreach (var (below, file) in tree.ListVersionsAsync(rules, end))
+                ulong top = version.Record.Ino;
+                var entries = IsShallow
+                    ? CatalogueTree.ListEntriesAsync(catalogue, top, rules, end)
+                    : (await CatalogueTree.FindAsync(catalogue, top, long.MaxValue, long.MinValue, end))
+                        .ListVersionsAsync(rules, end);
+                await foreach (var (below, file) in entries)
                     await ReportAsync(Path.Join(path, below), file);
             }
         }

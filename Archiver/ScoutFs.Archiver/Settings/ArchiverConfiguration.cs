@@ -43,7 +43,7 @@ internal static class ArchiverConfiguration
             throw reader.Refusal("volume", "it must be the directory where the volume is mounted");
         string name = ReadName(reader, volume);
         string address = reader.Text("metricsAddress");
-        var metrics = MetricsSettings.Read(reader);
+        var metrics = ListenerSettings.Read(reader);
         if (metrics.FindFault(address, out var metricsAddress) is { } fault)
             throw reader.Refusal("metricsAddress", fault);
         var overdue = TimeSpan.FromSeconds(reader.Number("status:overdueSeconds", 1, 31_536_000));

@@ -21,7 +21,7 @@ internal sealed record ArchiverSettings
     public IPEndPoint? MetricsAddress { get; init; }
 
     /// <summary>TLS and authentication for that address.</summary>
-    public MetricsSettings Metrics { get; init; } = new();
+    public ListenerSettings Metrics { get; init; } = new();
 
     /// <summary>Where <c>run</c> sends alerts.</summary>
     public AlertSettings Alerts { get; init; } = new();

@@ -31,7 +31,7 @@ internal sealed class AdminServer : IAsyncDisposable
     private readonly WebApplication _app;
     private readonly string _socketPath;
     private IDisposable? _pipeName;
-    private MetricsListener? _metrics;
+    private WebListener? _metrics;
     private bool _isPublished;
 
     private AdminServer(WebApplication app, string socketPath)

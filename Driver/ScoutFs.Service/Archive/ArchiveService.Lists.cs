@@ -180,7 +180,7 @@ internal sealed partial class ArchiveService
         ListAsync(context, volume => volume.UseAsync(request.Ino, async _ =>
         {
             var entries = new List<ListedEntry>();
-            for (ulong position = 0; ; position = entries[^1].Pos + 1)
+            for (ulong position = request.FirstPosition; ; position = entries[^1].Pos + 1)
             {
                 var (error, isEnd) = await volume.Fs.ListAsync(
                     request.Ino, position, entries, BatchEntries, volume.Cancelled);
@@ -191,6 +191,7 @@ internal sealed partial class ArchiveService
                     Ino = entry.Ino,
                     Type = LinuxEntryType.Of(entry.Type),
                     Name = ToBytes(entry.Name),
+                    Position = entry.Pos,
                 }));
                 await responseStream.WriteAsync(piece, volume.Cancelled);
                 if (isEnd || entries.Count == 0)

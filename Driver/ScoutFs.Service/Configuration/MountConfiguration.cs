@@ -39,7 +39,7 @@ internal sealed record MountConfiguration
     public IPEndPoint? MetricsAddress { get; init; }
 
     /// <summary>TLS and authentication of that endpoint.</summary>
-    public MetricsSettings Metrics { get; init; } = new();
+    public ListenerSettings Metrics { get; init; } = new();
 
     /// <summary>Configuration file of the archiver that runs while the volume is mounted; empty: none.</summary>
     public string Archiver { get; init; } = "";

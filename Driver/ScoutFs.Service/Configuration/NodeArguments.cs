@@ -49,6 +49,12 @@ internal sealed class NodeArguments
             + "a running holder corrupts the volume.",
     };
 
+    private readonly Option<string?> _archiver = new("--archiver")
+    {
+        Description = "Runs scoutfs-archiver with this configuration while the volume is mounted.",
+        HelpName = "FILE",
+    };
+
     private readonly Option<string?> _socket = new("--socket")
     {
         Description = "Socket or pipe of the admin API. Default: derived from the volume name or the mount point.",
@@ -104,8 +110,8 @@ internal sealed class NodeArguments
         Root.HelpName = "scoutfsd";
         Option[] all =
         [
-            _volume, _service, _meta, _data, _mountPoint, _options, _takeOver, _socket, _metrics, _config, _readyFd,
-            _untilEof, _check,
+            _volume, _service, _meta, _data, _mountPoint, _options, _takeOver, _socket, _metrics, _archiver, _config,
+            _readyFd, _untilEof, _check,
         ];
         foreach (var option in all)
             Root.Add(option);
@@ -210,7 +216,9 @@ internal sealed class NodeArguments
             SocketPath = parse.GetValue(_socket) is { } socket ? Path.GetFullPath(socket) : NodeSockets.PathOf(name),
             MetricsAddress = address,
             Metrics = settings.Metrics,
-            Archiver = volume?.Archiver ?? "",
+            Archiver = parse.GetValue(_archiver) is { Length: > 0 } file
+                ? Path.GetFullPath(file)
+                : volume?.Archiver ?? "",
             UnmountTimeout = settings.UnmountTimeout,
         };
 

@@ -15,7 +15,7 @@ internal sealed record ServiceSettings
     public required TimeSpan UnmountTimeout { get; init; }
 
     /// <summary>TLS and authentication of the metrics listeners.</summary>
-    public MetricsSettings Metrics { get; init; } = new();
+    public ListenerSettings Metrics { get; init; } = new();
 
     /// <summary>Volumes by their names.</summary>
     public required IReadOnlyDictionary<string, VolumeSettings> Volumes { get; init; }

@@ -40,7 +40,7 @@ internal static class SettingsFiles
     /// <summary>Reads all settings from a reader.</summary>
     public static ServiceSettings Read(SettingsReader reader)
     {
-        var metrics = MetricsSettings.Read(reader);
+        var metrics = ListenerSettings.Read(reader);
         var settings = new ServiceSettings
         {
             Log = new LogSettings(
@@ -64,7 +64,7 @@ internal static class SettingsFiles
         return settings;
     }
 
-    private static VolumeSettings ReadVolume(SettingsReader reader, string name, MetricsSettings metrics)
+    private static VolumeSettings ReadVolume(SettingsReader reader, string name, ListenerSettings metrics)
     {
         string key = "volumes:" + name;
         bool isPlain = name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.');

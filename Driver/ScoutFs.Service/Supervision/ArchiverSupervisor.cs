@@ -27,10 +27,6 @@ internal sealed class ArchiverSupervisor(string program, string configuration, T
     // The host ends the archiver after the node. This much is left of the service's preshutdown timeout.
     private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(20);
 
-    /// <summary>The archiver beside this program. PATH is not searched, because the node is privileged.</summary>
-    public static string InstalledProgram => Path.Combine(
-        AppContext.BaseDirectory, OperatingSystem.IsWindows() ? "scoutfs-archiver.exe" : "scoutfs-archiver");
-
     /// <summary>Canceled if the host shuts down.</summary>
     public CancellationToken HostShutdown { get; init; }
 

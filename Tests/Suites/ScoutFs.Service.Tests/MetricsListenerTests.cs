@@ -31,7 +31,7 @@ public sealed class MetricsListenerTests
     private TestService _service = null!;
     private NodeMetrics _metrics = null!;
     private X509Certificate2 _ca = null!;
-    private MetricsSettings _tls = null!;
+    private ListenerSettings _tls = null!;
 
     [OneTimeSetUp]
     public async Task MountAsync()
@@ -45,7 +45,7 @@ public sealed class MetricsListenerTests
         using var intermediate = Create(_ca, usage: null);
         using var server = Create(intermediate, ForServers);
         using var key = server.GetECDsaPrivateKey()!;
-        _tls = new MetricsSettings(
+        _tls = new ListenerSettings(
             Save("server.crt", server.ExportCertificatePem() + "\n" + intermediate.ExportCertificatePem()),
             Save("server.key", key.ExportPkcs8PrivateKeyPem()));
     }
@@ -65,7 +65,7 @@ public sealed class MetricsListenerTests
     [TestCase("POST", "/scoutfs.admin.v1.NodeAdmin/Unmount", HttpStatusCode.NotFound)]
     public async Task Request_OnLoopback_ReachesOnlyHealthAndMetrics(string method, string path, HttpStatusCode status)
     {
-        await using var listener = await StartAsync(Address, new MetricsSettings());
+        await using var listener = await StartAsync(Address, new ListenerSettings());
         using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         using var request = new HttpRequestMessage(new HttpMethod(method), $"http://{Address}{path}");
         using var response = await client.SendAsync(request);
@@ -123,7 +123,7 @@ public sealed class MetricsListenerTests
         await using var listener = await StartAsync(Address, _tls);
         var clients = new List<TcpClient>();
         var reads = new List<Task<int>>();
-        for (int i = 0; i <= MetricsListener.MaxPerClient; i++)
+        for (int i = 0; i <= WebListener.MaxPerClient; i++)
         {
             clients.Add(new TcpClient());
             await clients[i].ConnectAsync(Address, cancellationToken);
@@ -157,7 +157,7 @@ public sealed class MetricsListenerTests
         await using var first = await StartAsync(Address, _tls);
         await RefusedAsync(_tls, $"Cannot listen at {Address}");
 
-        async Task RefusedAsync(MetricsSettings settings, string text) => Assert.That(
+        async Task RefusedAsync(ListenerSettings settings, string text) => Assert.That(
             (await Assert.ThrowsAsync<NodeException>(() => StartAsync(Address, settings)))!.Message,
             Does.Contain(text));
     }
@@ -175,7 +175,7 @@ public sealed class MetricsListenerTests
     public void FindFault_Address_IsAllowedOnlyIfProtected(
         string text, string certificate, string clientCa, string token, bool allowsInsecure, bool isAllowed)
     {
-        var settings = new MetricsSettings(certificate, "", clientCa, token, allowsInsecure);
+        var settings = new ListenerSettings(certificate, "", clientCa, token, allowsInsecure);
         string? fault = settings.FindFault(text, out var address);
         Assert.That((fault is null, address is not null), Is.EqualTo((isAllowed, isAllowed)));
     }
@@ -215,7 +215,7 @@ public sealed class MetricsListenerTests
         return path;
     }
 
-    private Task<MetricsListener> StartAsync(IPEndPoint address, MetricsSettings settings, TimeProvider? time = null) =>
+    private Task<WebListener> StartAsync(IPEndPoint address, ListenerSettings settings, TimeProvider? time = null) =>
         MetricsListener.StartAsync(
             address,
             settings,

@@ -53,7 +53,7 @@ internal sealed class ReferencePageTests
     [
         ("Service", "SupervisorMessages"),
         ("Node", "NodeMessages"),
-        ("Metrics listener", "MetricsMessages"),
+        ("Metrics listener", "ListenerMessages"),
         ("Cluster network", "NetworkMessages"),
         ("File locks", "FileLockStatus"),
         ("Scrub", "ScrubMessages"),

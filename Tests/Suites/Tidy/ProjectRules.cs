@@ -51,6 +51,7 @@ public static class ProjectRules
                 "ScoutFs.Platform", "ScoutFs.Hosting", "ScoutFs.Client", "ScoutFs.AdminApi", "ScoutFs.Archiver.Storage",
                 "ScoutFs.Archiver.Tape",
             ],
+            ["ScoutFs.WebConsole"] = ["ScoutFs.Platform", "ScoutFs.Hosting", "ScoutFs.AdminApi"],
             ["ScoutFs.Installer"] = [],
 
             // The package contains these assemblies, so they all target .NET 8.

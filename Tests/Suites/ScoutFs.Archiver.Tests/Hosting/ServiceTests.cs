@@ -86,7 +86,7 @@ internal sealed class ServiceTests
         report.Release(4096);
         await using var server = await MetricsListener.StartAsync(
             new IPEndPoint(IPAddress.Loopback, 0),
-            new MetricsSettings(),
+            new ListenerSettings(),
             new ArchiverPages(() => report.Metrics, () => "Overdue."),
             TimeProvider.System,
             new ReportLogger(report),

@@ -3,30 +3,39 @@ using System.Net;
 
 namespace ScoutFs.Hosting;
 
-/// <summary>How the metrics listeners of this host are protected. A path is absolute, or empty for none.</summary>
+/// <summary>How a <see cref="WebListener"/> is protected. A path is absolute, or empty for none.</summary>
 /// <param name="Certificate">The TLS server certificate, followed by any intermediate certificates.</param>
 /// <param name="Key">Its private key; empty if it is in the same file.</param>
 /// <param name="ClientCa">The CAs that a client's certificate must come from.</param>
 /// <param name="TokenFile">The bearer token that a client must send.</param>
 /// <param name="AllowsInsecure">Any address may be used without TLS and authentication.</param>
-public sealed record MetricsSettings(
+public sealed record ListenerSettings(
     string Certificate = "", string Key = "", string ClientCa = "", string TokenFile = "", bool AllowsInsecure = false)
 {
+    /// <summary>The group of the configuration that has these settings.</summary>
+    public string Group { get; private init; } = "metrics";
+
     /// <summary>Reads the group "metrics". It does not open the files.</summary>
     /// <exception cref="NodeException">A setting is invalid.</exception>
-    public static MetricsSettings Read(SettingsReader reader)
+    public static ListenerSettings Read(SettingsReader reader) => ReadSecure(reader, "metrics") with
     {
-        var settings = new MetricsSettings(
-            ReadPath("metrics:certificate"),
-            ReadPath("metrics:key"),
-            ReadPath("metrics:clientCa"),
-            ReadPath("metrics:tokenFile"),
-            reader.Choice("metrics:allowInsecure", ("true", true), ("false", false)));
+        AllowsInsecure = reader.Choice("metrics:allowInsecure", ("true", true), ("false", false)),
+    };
+
+    /// <summary>The same for a group that has no key allowInsecure.</summary>
+    /// <exception cref="NodeException">A setting is invalid.</exception>
+    public static ListenerSettings ReadSecure(SettingsReader reader, string group)
+    {
+        var settings = new ListenerSettings(
+            ReadPath($"{group}:certificate"),
+            ReadPath($"{group}:key"),
+            ReadPath($"{group}:clientCa"),
+            ReadPath($"{group}:tokenFile"));
         if (settings is { Certificate: "", Key: not "" })
-            throw reader.Refusal("metrics:key", "it needs metrics.certificate");
+            throw reader.Refusal($"{group}:key", $"it needs {group}.certificate");
         if (settings is { Certificate: "", ClientCa: not "" })
-            throw reader.Refusal("metrics:clientCa", "client certificates need TLS, so set metrics.certificate too");
-        return settings;
+            throw reader.Refusal($"{group}:clientCa", $"client certificates need TLS, so set {group}.certificate too");
+        return settings with { Group = group };
 
         string ReadPath(string key)
         {

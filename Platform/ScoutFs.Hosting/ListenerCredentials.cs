@@ -10,22 +10,24 @@ using ScoutFs.Platform.Permissions;
 
 namespace ScoutFs.Hosting;
 
-/// <summary>The certificates and the token of the metrics listener, as read from their files. Immutable.</summary>
-public sealed class MetricsCredentials
+/// <summary>The certificates and the token of a listener, as read from their files. Immutable.</summary>
+public sealed class ListenerCredentials
 {
     private const int MinTokenLength = 16;
     private const int MaxTokenLength = 1024;
     private const string Scheme = "Bearer ";
     private const string ClientAuthentication = "1.3.6.1.5.5.7.3.2";
 
+    private readonly string _group;
     private readonly SslStreamCertificateContext? _certificate;
     private readonly X509Certificate2Collection? _clientCas;
     private readonly byte[]? _tokenHash;
 
     /// <summary>Reads the files.</summary>
     /// <exception cref="NodeException">A file is unusable; the message names the setting.</exception>
-    public MetricsCredentials(MetricsSettings settings)
+    public ListenerCredentials(ListenerSettings settings)
     {
+        _group = settings.Group;
         _ = Load("key", settings.Key, static path => path);
         _certificate = Load("certificate", settings.Certificate, path => SslStreamCertificateContext.Create(
             CertificateReader.ReadWithKey(path, settings.Key is "" ? null : settings.Key, password: null, KeyUse.Tls),
@@ -36,7 +38,7 @@ public sealed class MetricsCredentials
     }
 
     /// <summary>Returns a value that changes when one of the files is replaced or written.</summary>
-    public static string StampOf(MetricsSettings settings) => string.Join(
+    public static string StampOf(ListenerSettings settings) => string.Join(
         ',',
         new[] { settings.Certificate, settings.Key, settings.ClientCa, settings.TokenFile }
             .Where(static path => path.Length > 0)
@@ -58,6 +60,10 @@ public sealed class MetricsCredentials
     public bool Admits(string authorization) => _tokenHash is null
         || (authorization.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase)
             && CryptographicOperations.FixedTimeEquals(Hash(authorization[Scheme.Length..].Trim()), _tokenHash));
+
+    /// <summary>Whether the server certificate is valid for a host name or address.</summary>
+    public bool IsCertifiedFor(string host) => Uri.CheckHostName(host) != UriHostNameType.Unknown
+        && _certificate?.TargetCertificate.MatchesHostname(host) == true;
 
     /// <summary>Creates the options of one TLS handshake.</summary>
     /// <param name="refused">Called with the reason if the client's certificate is refused.</param>
@@ -89,9 +95,9 @@ public sealed class MetricsCredentials
         options.RemoteCertificateValidationCallback = (_, certificate, _, errors) =>
         {
             if (certificate is null)
-                refused("it sent no certificate, and metrics.clientCa requires one");
+                refused($"it sent no certificate, and {_group}.clientCa requires one");
             else if (errors != SslPolicyErrors.None)
-                refused("its certificate is not a valid client certificate of a CA in metrics.clientCa");
+                refused($"its certificate is not a valid client certificate of a CA in {_group}.clientCa");
             return certificate is not null && errors == SslPolicyErrors.None;
         };
         return options;
@@ -99,20 +105,20 @@ public sealed class MetricsCredentials
 
     private static byte[] Hash(string token) => SHA256.HashData(Encoding.UTF8.GetBytes(token));
 
-    private static T? Load<T>(string key, string path, Func<string, T> read)
+    private T? Load<T>(string key, string path, Func<string, T> read)
         where T : class
     {
         try
         {
             if (path.Length == 0)
                 return null;
-            TrustedPaths.Require(path, $"metrics.{key} file");
+            TrustedPaths.Require(path, $"{_group}.{key} file");
             return read(path);
         }
         catch (Exception exception) when (exception is InvalidDataException or IOException
             or UnauthorizedAccessException or CryptographicException or NotSupportedException)
         {
-            throw new NodeException($"Cannot use metrics.{key}: {exception.Message}", ExitCodes.Usage, exception);
+            throw new NodeException($"Cannot use {_group}.{key}: {exception.Message}", ExitCodes.Usage, exception);
         }
     }
 
