@@ -24,7 +24,7 @@ if (args is [] or ["build" or "check" or "whitespace" or "test" or "test-system"
 }
 
 string[] Programs =
-    ["Admin/ScoutFs.Cli", "Archiver/ScoutFs.Archiver", "Driver/ScoutFs.Service", "Admin/ScoutFs.WebConsole"];
+    ["Admin/ScoutFs.Cli", "Admin/ScoutFs.WebConsole", "Archiver/ScoutFs.Archiver", "Driver/ScoutFs.Service"];
 
 // Test projects by tier. `test` runs every project that is not a system test.
 string[] UnitTests =

@@ -56,7 +56,6 @@ INSERT INTO `InstallExecuteSequence` (`Action`, `Condition`, `Sequence`)
   VALUES ('CheckCreatedFolder', 'NOT REMOVE AND INSTALLDIR ~<> DefaultFolder', 3701);
 
 -- Every name needs a short (8.3) form, which wixl does not generate. The builder adds those of files.
-UPDATE `File` SET `FileName` = 'SCOUTCON.EXE|scoutfs-console.exe' WHERE `File` = 'scoutfs_console.exe';
 UPDATE `Shortcut` SET `Name` = 'SCOUTCON|ScoutFS Console', `Arguments` = 'open' WHERE `Shortcut` = 'Console';
 UPDATE `Directory` SET `DefaultDir` = 'WINDOWSP|WindowsPowerShell' WHERE `Directory` = 'POWERSHELLDIR';
 

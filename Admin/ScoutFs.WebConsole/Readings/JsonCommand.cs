@@ -8,7 +8,6 @@ using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Platform.Processes;
-using ScoutFs.WebConsole.Sources;
 
 namespace ScoutFs.WebConsole.Readings;
 

@@ -25,12 +25,13 @@ public sealed class Site(
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ViewedInterval = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan IdleInterval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MissedDuration = TimeSpan.FromDays(1);
     private static readonly TimeSpan ViewDuration = TimeSpan.FromSeconds(30);
 
     private readonly Lock _mutex = new();
 
     // Guarded by _mutex. A mount that has gone stays with its volume.
-    private readonly Dictionary<string, string> _fsids = [];
+    private readonly OrderedDictionary<string, (string Fsid, DateTimeOffset Time)> _seen = [];
     private readonly Dictionary<string, Trend> _trends = [];
     private long? _viewedAt;
 
@@ -59,12 +60,14 @@ public sealed class Site(
             var status = cache.Get(Vital<IReadOnlyList<Node>>(new(CompanionPrograms.Cli, ["status"]), interval));
             var nodes = status.Value ?? [];
             foreach (var node in nodes.Where(node => node.Fsid != NoFsid))
-                _fsids[node.MountPoint] = node.Fsid;
+                _seen[node.MountPoint] = (node.Fsid, status.Time!.Value);
             var expected = mountPoints.Union(archivers.Select(one => one.MountPoint)).ToList();
-            var shown = expected.Union(mountPoints.Count > 0 ? [] : nodes.Select(node => node.MountPoint));
+            var found = _seen.Where(one => status.Time - one.Value.Time < MissedDuration).Select(one => one.Key)
+                .Union(nodes.Select(node => node.MountPoint));
+            var shown = expected.Union(mountPoints.Count > 0 ? [] : found);
             return
             [
-                .. shown.GroupBy(place => _fsids.GetValueOrDefault(place, place)).Select(ViewOf)
+                .. shown.GroupBy(place => _seen.GetValueOrDefault(place).Fsid ?? place).Select(ViewOf)
                     .DefaultIfEmpty(new VolumeView("", "", status)),
             ];
 

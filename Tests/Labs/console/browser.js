@@ -65,7 +65,8 @@ class Session {
 
   // It waits for the page's own refresh.
   shows(text, seconds) {
-    return eventually(`the page shows ${text}`, async () => (await this.page.innerText("main")).includes(text), seconds);
+    const has = async () => (await this.page.innerText("main")).includes(text);
+    return eventually(`the page shows ${text}`, has, seconds);
   }
 
   // All figures in a panel, or in one of its rows, must be those of a command's output.

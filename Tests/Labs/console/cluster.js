@@ -85,6 +85,8 @@ async function checkFiles(session) {
   assert.deepEqual(names, Array.from({ length: 250 }, (_, i) => `${i + 1}`));
   await session.open("files?path=/scans&deleted=1");
   await session.equals("Deleted from this folder", "page3.tif", () => archiverJson(`versions --deleted ${top}`)[0]);
+  await session.open("files?deleted=1");
+  await session.shows("The archive has none.");
 
   // Only with the keyboard.
   const released = `${top}/footage/2026/take2.mov`;

@@ -10,7 +10,7 @@ Session.run(process.argv[2], async session => {
   archiver("tape flush --evict");
   archiver("release /mnt/media");
   await session.open("stores");
-  await session.equals("Cartridges", "TAPE01L8", () => archiverJson("tape list").find(one => one.barcode === "TAPE01L8"));
+  await session.equals("Cartridges", "TAPE01L8", () => archiverJson("tape list")[0]);
   await session.shows("ready");
   await session.inspect("tape-healthy");
 
@@ -18,7 +18,7 @@ Session.run(process.argv[2], async session => {
   sh("virtual-library take /mnt/tapes 1");
   const reader = spawn("cat", ["/mnt/media/interview.mov"], { stdio: "ignore" });
   await eventually("status asks for it", () => archiverJson("status")[0].stores[0].tape.wanted.length > 0);
-  console.log(`A needed cartridge appears after ${await session.shows("scoutfs-archiver tape import --config", 15)} s.`);
+  console.log(`A needed cartridge appears after ${await session.shows("tape import --config", 15)} s.`);
   await session.inspect("tape-needed");
   await session.open("activity");
   await session.shows("TAPE01L8");

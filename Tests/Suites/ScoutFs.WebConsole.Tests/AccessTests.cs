@@ -36,7 +36,8 @@ internal sealed class AccessTests : IDisposable
         string link = signIn.NewLink();
         string? cookie = signIn.TryBegin(link);
 
-        Assert.That((signIn.Admits(cookie), signIn.Admits(null), signIn.Admits(link)), Is.EqualTo((true, false, false)));
+        Assert.That(signIn.Admits(cookie), Is.True);
+        Assert.That(signIn.Admits(null) || signIn.Admits(link), Is.False);
         Assert.That(signIn.TryBegin(link), Is.Null);
         Assert.That(signIn.TryBegin(published), Is.Not.Null.And.Not.EqualTo(cookie));
         time.Advance(SignIn.IdleTimeout + TimeSpan.FromSeconds(1));

@@ -136,7 +136,7 @@ public sealed partial class DocumentTests
             .Select(file => $"\"{Path.GetDirectoryName(file.Path)!.Replace('\\', '/')}\"");
         string build = Text("build.cs");
         Assert.That(
-            build, Does.Contain($"string[] Programs = [{string.Join(", ", programs)}];"),
+            build, Does.Contain($"string[] Programs =\n    [{string.Join(", ", programs)}];"),
             "build.cs publishes other programs than there are");
         Assert.That(
             Regex.Count(build, @"^    +PublishAll\(", RegexOptions.Multiline), Is.EqualTo(3),

@@ -39,10 +39,8 @@ internal sealed class SharedCopiesTests
         foreach (string name in Names)
             await new MoverGroup(disk, Fsid, name, site.Time).BeatAsync(new(), end);
         Array.ForEach(Inos, site.Write);
-        ulong seq = (await site.Volume.FindInodeAsync(Inos[^1], end))!.MetaSeq;
         var running = Task.WhenAll(Names.Select(RunAsync));
-        await time.StepUntilAsync(
-            async () => (await MoverGroup.ReadAllAsync(disk, Fsid, end)).Positions.IsDone(Inos[^1], seq), end);
+        await time.StepUntilAsync(AreDoneAsync, end);
         await stop.CancelAsync();
         await running;
 
@@ -51,6 +49,14 @@ internal sealed class SharedCopiesTests
         Assert.That(writes.Any(write => write.Mover != owner), Is.Not.EqualTo(doesHelperFail));
         Assert.That(await site.ListIntactAsync('a'), Is.SupersetOf(Inos));
         Assert.That(await SharedPass.ListAsync(disk, Fsid, "copy", site.Time, end), Is.Empty);
+
+        // A file that is counted after a failure moves to the end of the change feed.
+        async Task<bool> AreDoneAsync()
+        {
+            var (positions, _) = await MoverGroup.ReadAllAsync(disk, Fsid, end);
+            var files = await site.Volume.PeekAsync(Inos, end);
+            return files.All(file => positions.IsDone(file.Inode.Ino, file.Inode.MetaSeq));
+        }
 
         async Task RunAsync(string name)
         {

@@ -24,7 +24,13 @@ internal sealed class StoreConfigurationTests
         Assert.That(policy.Stores, Is.EqualTo(["z"]));
         Assert.That(
             policy with { Stores = null },
-            Is.EqualTo(new DirectoryPolicy("/p/") { Copies = 2, IsReleased = false, MinAge = TimeSpan.FromHours(3) }));
+            Is.EqualTo(new DirectoryPolicy("/p/")
+            {
+                Copies = 2,
+                StatedCopies = 2,
+                IsReleased = false,
+                MinAge = TimeSpan.FromHours(3),
+            }));
     }
 
     [TestCase("'stores': [{ 'directory': '/c' }]", "needs a name")]

@@ -27,7 +27,8 @@ internal sealed class StoreAccessTests
     [TestCase("same", 4, true)]
     [TestCase("other", 4, false)]
     [TestCase("same", 2, false)]
-    [TestCase("same", StoreMark.CurrentFormat + 1, false)]
+    [TestCase("same", StoreMark.PlacementFormat, true)]
+    [TestCase("same", StoreMark.PlacementFormat + 1, false)]
     public async Task Directory_WhoseMarkIsReplaced_StaysUsableOnlyAfterAnUpgrade(string id, int format, bool isUsable)
     {
         string root = Directory.CreateTempSubdirectory("scoutfs-store-").FullName;

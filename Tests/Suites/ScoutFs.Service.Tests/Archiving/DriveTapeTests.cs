@@ -6,6 +6,7 @@ using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Platform.Processes;
 using ScoutFs.Service.Supervision;
 using ScoutFs.Service.Tests.Network;
 using ScoutFs.Testing.Sizes;
@@ -53,7 +54,7 @@ internal sealed class DriveTapeTests
         var log = new ListLog();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(end);
         var running = new ArchiverSupervisor(
-            ArchiverSupervisor.InstalledProgram, Configuration, TimeProvider.System, log).RunAsync(stop.Token);
+            CompanionPrograms.Archiver, Configuration, TimeProvider.System, log).RunAsync(stop.Token);
         try
         {
             // Warnings go to the event log.
@@ -100,7 +101,7 @@ internal sealed class DriveTapeTests
     private async Task RunAsync(params string[] words)
     {
         using var process = Process.Start(
-            new ProcessStartInfo(ArchiverSupervisor.InstalledProgram, [.. words, "--config", Configuration])
+            new ProcessStartInfo(CompanionPrograms.Archiver, [.. words, "--config", Configuration])
             {
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,

@@ -42,12 +42,5 @@ public sealed record ClusterState(
     IReadOnlyList<string> Slots,
     IReadOnlyList<FenceWait> Fences);
 
-/// <summary>An element of <c>scoutfs cluster sessions --json</c>.</summary>
-public sealed record Session(string Mount, string Address, bool Voter, bool Leading, bool? Connected);
-
 public sealed record FenceWait(
     string Rid, string Address, string Reason, long SinceMs, int Tries, string LastResult, string Advice);
-
-/// <summary>An element of <c>scoutfs recalls --json</c>.</summary>
-public sealed record WaitingRecall(
-    string Path, ulong Ino, string Operation, long SinceMs, long ProcessId, string Program, string Reason);
