@@ -24,7 +24,7 @@ internal sealed class UpArchive(CliConsole console, string folder, IReadOnlyList
 
     private Process? _webConsole;
     private string? _link;
-    private bool _isInitialized;
+    private bool _isNew;
 
     private string Store => Path.Combine(folder, "store");
 
@@ -53,31 +53,47 @@ internal sealed class UpArchive(CliConsole console, string folder, IReadOnlyList
     public string ConfigurationOf(int node) =>
         Path.Combine(folder, node == 0 ? "archiver.json" : $"archiver-{node + 1}.json");
 
-    /// <summary>Creates the store's directory and the configurations, unless they exist.</summary>
+    /// <summary>Creates the store's directory and the configurations, or corrects their paths after a move.</summary>
+    /// <exception cref="VolumeException">A configuration is not valid JSON.</exception>
     public void Prepare()
     {
+        _isNew = !Directory.Exists(folder);
         TrustedPaths.CreateDirectory(Store, "archive directory", isPrivate: true);
-        foreach (var (node, mountPoint) in mountPoints.Index().Where(one => !File.Exists(ConfigurationOf(one.Index))))
+        foreach (var (node, mountPoint) in mountPoints.Index())
         {
+            string file = ConfigurationOf(node);
+            var old = File.Exists(file) ? Read(file) : null;
+
             // The default of a minute is too long to watch.
-            var settings = new JsonObject
+            var settings = old?.DeepClone() ?? new JsonObject
             {
-                ["volume"] = Path.GetFullPath(Path.Join(mountPoint, ".")),
                 ["store"] = new JsonObject { ["directory"] = Store },
                 ["archive"] = new JsonObject { ["quietSeconds"] = 5 },
             };
+            settings["volume"] = Path.GetFullPath(Path.Join(mountPoint, "."));
+
+            // A store that the user has chosen stays.
+            if (settings["store"] is JsonObject store && store["directory"]?.ToString() is { } directory
+                && directory.EndsWith($".archive{Path.DirectorySeparatorChar}store", StringComparison.Ordinal))
+                store["directory"] = Store;
+            if (JsonNode.DeepEquals(old, settings))
+                continue;
             byte[] text = Encoding.UTF8.GetBytes(settings.ToJsonString(Indented) + "\n");
-            TrustedPaths.WriteNewFile(ConfigurationOf(node), "configuration file", text);
+            File.Delete(file + ".new");
+            TrustedPaths.WriteNewFile(file + ".new", "configuration file", text);
+            File.Move(file + ".new", file, overwrite: true);
         }
     }
 
-    /// <summary>Initializes a new store, for which the archivers wait, and starts the console. A failure is only
-    /// reported, because the volume is mounted by now.</summary>
+    /// <summary>Initializes a new store, for which the archivers wait, and starts the console. A failure of the
+    /// console is only reported.</summary>
+    /// <exception cref="VolumeException">The store cannot be initialized.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
+        if (!Directory.EnumerateFileSystemEntries(Store).Any())
+            await InitializeAsync();
         try
         {
-            _isInitialized = Directory.EnumerateFileSystemEntries(Store).Any() || await InitializeAsync();
             var nodes = Enumerable.Range(0, mountPoints.Count);
             _webConsole = Start(
                 CompanionPrograms.WebConsole,
@@ -92,7 +108,7 @@ internal sealed class UpArchive(CliConsole console, string folder, IReadOnlyList
         }
         catch (Exception exception) when (exception is Win32Exception or IOException)
         {
-            console.Note($"The archive {folder} or the console cannot be started: {exception.Message}");
+            console.Note($"The console cannot be started: {exception.Message}");
         }
         catch (OperationCanceledException)
         {
@@ -111,8 +127,6 @@ internal sealed class UpArchive(CliConsole console, string folder, IReadOnlyList
             console.Print($"  The link works once. For another, run: {program} link");
         }
 
-        if (!_isInitialized)
-            return;
         bool isWindows = OperatingSystem.IsWindows();
         string name = isWindows ? @"\example\win.ini" : "/example";
         var (first, last) = (CliQuoting.Quote(mountPoints[0] + name), CliQuoting.Quote(mountPoints[^1] + name));
@@ -142,13 +156,39 @@ internal sealed class UpArchive(CliConsole console, string folder, IReadOnlyList
             StandardErrorEncoding = Encoding.UTF8,
         })!;
 
-    private async Task<bool> InitializeAsync()
+    private static JsonObject Read(string file)
+    {
+        try
+        {
+            var options = new JsonDocumentOptions
+            {
+                CommentHandling = JsonCommentHandling.Skip,
+                AllowTrailingCommas = true,
+            };
+            return JsonNode.Parse(File.ReadAllText(file), new() { PropertyNameCaseInsensitive = true }, options)
+                as JsonObject ?? throw new JsonException("It must have an object.");
+        }
+        catch (JsonException exception)
+        {
+            throw new VolumeException(FsError.Invalid, $"{file} is invalid: {exception.Message} Correct or delete it.");
+        }
+    }
+
+    private async Task InitializeAsync()
     {
         using var init = Start(CompanionPrograms.Archiver, ["init", "--config", ConfigurationOf(0)]);
         string[] output = await Task.WhenAll(init.StandardOutput.ReadToEndAsync(), init.StandardError.ReadToEndAsync());
         await init.WaitForExitAsync();
-        if (init.ExitCode != 0)
-            console.Note($"The archive {Store} was not initialized. {output[1].Trim()}");
-        return init.ExitCode == 0;
+        if (init.ExitCode == 0)
+            return;
+
+        // A new folder would be in the way of the real one.
+        if (_isNew && !Directory.EnumerateFileSystemEntries(Store).Any())
+            Directory.Delete(folder, recursive: true);
+        throw new VolumeException(
+            FsError.Invalid,
+            $"There is no archive in {folder}, and none was created. If you have moved it, move it back. Without "
+            + "--archive, the volume mounts, but released files cannot be read.\nThe archiver says: "
+            + output[1].Trim());
     }
 }

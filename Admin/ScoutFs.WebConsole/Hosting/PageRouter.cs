@@ -82,11 +82,11 @@ internal sealed class PageRouter(Site site)
     private static async Task ExportAsync(HttpContext context, PageRequest request)
     {
         string key = UsageTable.KeyOf(request);
-        var usage = request.Volume.Archiver is null ? null : await request.ReadAsync(
+        var usage = request.IsVolumeUnknown || request.Volume.Archiver is null ? null : await request.ReadAsync(
             UsageTable.SourceOf(request.Volume, key) with { Name = $"usage.csv {key} {request.Now.UtcTicks}" });
         if (usage is not { Error: null, Value: { } value })
         {
-            string cause = usage is null ? "The volume has no archiver." : usage.Error ?? "There was no answer.";
+            string cause = usage is null ? "No archiver is known for it." : usage.Error ?? "There was no answer.";
             await AccessGate.RefuseAsync(
                 context, StatusCodes.Status503ServiceUnavailable, $"The usage is unknown. {NameText.Escape(cause)}");
             return;

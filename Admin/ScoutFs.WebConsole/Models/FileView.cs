@@ -12,7 +12,7 @@ public sealed record FileView(
 
 /// <summary>A name and its inode. The state is "folder", "link", "special", or one of the command <c>state</c>.
 /// </summary>
-public sealed record FolderEntry(ulong Ino, string Name, string State, long Size, long Modified)
+public sealed record FolderEntry(ulong Ino, string Name, string State, long Size, long Modified, uint LinkCount)
 {
     public bool IsFolder => State == "folder";
 

@@ -22,7 +22,13 @@ public sealed class PageRequest(Site site, string page, Func<string, string?> qu
     public IReadOnlyList<VolumeView> Volumes { get; } = site.Read(isViewed: true);
 
     /// <summary>The selected volume; the first one if the query names none.</summary>
-    public VolumeView Volume => Volumes.FirstOrDefault(volume => volume.Id == query("volume")) ?? Volumes[0];
+    public VolumeView Volume => Selected ?? Volumes[0];
+
+    /// <summary>The query names a volume that this host does not have.</summary>
+    public bool IsVolumeUnknown => this["volume"] is not null && Selected is null;
+
+    private VolumeView? Selected =>
+        Volumes.FirstOrDefault(one => this["volume"] == one.Id || this["volume"] == one.Name);
 
     /// <summary>A value of the query; null if it is missing or empty.</summary>
     public string? this[string key] => query(key) is { Length: > 0 } value ? value : null;

@@ -12,6 +12,9 @@ public abstract record Reading(string Name)
     /// <summary>Why the last read has failed, or is incomplete. The value may then be an earlier one.</summary>
     public string? Error { get; init; }
 
+    /// <summary>The last read has given no value.</summary>
+    public bool HasFailed { get; init; }
+
     /// <summary>When the current read began; null: none is running.</summary>
     public DateTimeOffset? RunningSince { get; init; }
 

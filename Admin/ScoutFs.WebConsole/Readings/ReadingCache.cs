@@ -77,13 +77,13 @@ public sealed class ReadingCache(TimeProvider time) : IDisposable
         }
     }
 
-    // The reads of a page that was left must not occupy the slots.
+    // The reads of a page that was left must not occupy the slots, nor show old values on its next visit.
     private void Evict()
     {
         foreach (var (name, entry) in _entries.OrderBy(pair => pair.Value.UsedAt).ToList())
         {
             var age = time.GetElapsedTime(entry.UsedAt);
-            bool isSurplus = !entry.IsVital && (_entries.Count > MaxEntries || (age > Unused && entry.End is not null));
+            bool isSurplus = !entry.IsVital && (_entries.Count > MaxEntries || age > Unused);
             if (!isSurplus && age < Forgotten)
                 continue;
             _ = _entries.Remove(name);
@@ -121,6 +121,7 @@ public sealed class ReadingCache(TimeProvider time) : IDisposable
                 Value = answer.Value ?? old.Value,
                 Time = answer.Value is null ? old.Time : began,
                 Error = answer.Error,
+                HasFailed = answer.Value is null,
             };
             (entry.End, entry.EndedAt, entry.Duration) = (null, time.GetTimestamp(), time.GetElapsedTime(start));
         }

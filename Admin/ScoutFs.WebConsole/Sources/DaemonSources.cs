@@ -99,5 +99,6 @@ public static class DaemonSources
             _ => "special",
         },
         (long)file.Size,
-        file.Mtime.Seconds);
+        file.Mtime.Seconds,
+        file.Nlink);
 }

@@ -75,7 +75,11 @@ public sealed class Site(
             {
                 var own = nodes.Where(node => places.Contains(node.MountPoint)).ToList();
                 var mounted = own.FindAll(node => node.IsMounted);
-                var view = new VolumeView(places.Key, places.First(), status)
+
+                // The command also fails for a node of another volume.
+                bool isComplete = !status.HasFailed && own.Count == places.Count();
+                var reading = isComplete ? status with { Error = null } : status;
+                var view = new VolumeView(places.Key, places.First(), reading)
                 {
                     Nodes = own,
                     Missing = [.. places.Except(own.Select(node => node.MountPoint)).Where(_ => status.Time is { })],

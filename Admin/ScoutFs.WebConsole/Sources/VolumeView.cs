@@ -15,6 +15,9 @@ namespace ScoutFs.WebConsole.Sources;
 /// <param name="Status">The status of all nodes of this host.</param>
 public sealed record VolumeView(string Id, string Name, Reading<IReadOnlyList<Node>> Status)
 {
+    // With an archiver, its own threshold applies, of which this is the default.
+    private const int MinFreePercent = 3;
+
     /// <summary>A reading of this age is no evidence of health.</summary>
     public static readonly TimeSpan Stale = TimeSpan.FromSeconds(20);
 
@@ -95,7 +98,7 @@ public sealed record VolumeView(string Id, string Name, Reading<IReadOnlyList<No
     private IEnumerable<Problem> ListAbsences()
     {
         foreach (string place in Missing)
-            yield return new("volume-unavailable", place, $"No daemon answers for {place}.");
+            yield return new("volume-unavailable", place, $"No daemon answers for {place}. If it has exited, mount it.");
         foreach (var node in Nodes.Where(node => !node.IsMounted || node.Cluster is { Leader: "" }))
         {
             string state = node.IsMounted ? "has no leader" : $"is {node.State}";
@@ -105,6 +108,8 @@ public sealed record VolumeView(string Id, string Name, Reading<IReadOnlyList<No
 
         foreach (string address in MissingVoters)
             yield return new("voter-missing", address, $"A voter at {address} does not have the volume mounted.");
+        if (Archiver is null && Node is { } full && full.FreeDataBytes < full.TotalDataBytes / 100 * MinFreePercent)
+            yield return new("volume-full", Name, "The volume is nearly full. Delete files, or grow it.");
         if (Archive is { Error: null, Value.Movers: [] })
             yield return new("archiver-stopped", "", "No archiver is running, so nothing is copied or recalled.");
     }

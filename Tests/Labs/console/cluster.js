@@ -85,6 +85,10 @@ async function checkFiles(session) {
   assert.deepEqual(names, Array.from({ length: 250 }, (_, i) => `${i + 1}`));
   await session.open("files?path=/scans&deleted=1");
   await session.equals("Deleted from this folder", "page3.tif", () => archiverJson(`versions --deleted ${top}`)[0]);
+  await session.page.getByText("page3.tif", { exact: true }).click();
+  await session.shows(`scoutfs-archiver restore ${top}/scans/page3.tif --config`);
+  await session.open("?volume=other");
+  await session.shows("has no volume other");
   await session.open("files?deleted=1");
   await session.shows("The archive has none.");
 

@@ -40,6 +40,11 @@ internal sealed class VolumeViewTests
     }
 
     [Test]
+    public void Volume_ThatIsFullWithoutAnArchiver_HasAProblem() => Assert.That(
+        CodesOf(Healthy with { Archiver = null, Archive = null, Nodes = [Mounted with { FreeDataBytes = 2 }] }),
+        Is.EqualTo("volume-full"));
+
+    [Test]
     public void Voters_ThatShareAnAddress_AreCounted()
     {
         string[] slots = ["0: 10.0.0.1:5000", "1: 10.0.0.1:5001", "2: 10.0.0.2:5000"];
