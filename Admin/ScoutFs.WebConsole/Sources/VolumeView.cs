@@ -98,7 +98,7 @@ public sealed record VolumeView(string Id, string Name, Reading<IReadOnlyList<No
     private IEnumerable<Problem> ListAbsences()
     {
         foreach (string place in Missing)
-            yield return new("volume-unavailable", place, $"No daemon answers for {place}. If it has exited, mount it.");
+            yield return new("volume-unavailable", place, $"No daemon answers for {place}. Mount it again.");
         foreach (var node in Nodes.Where(node => !node.IsMounted || node.Cluster is { Leader: "" }))
         {
             string state = node.IsMounted ? "has no leader" : $"is {node.State}";

@@ -32,6 +32,10 @@ internal sealed class DerivedXattrs
     private readonly ReleaseSettings _relevant;
     private readonly HashSet<ulong> _marked = [];
     private readonly List<XattrChange> _changes = [];
+    private readonly Dictionary<ulong, ulong> _folders = [];
+
+    // Those of the file that is being counted.
+    private readonly Dictionary<string, string> _wanted = new(StringComparer.Ordinal);
 
     private DerivedXattrs(VolumePolicy policy, NameRules names, Ancestors above)
     {
@@ -58,8 +62,12 @@ internal sealed class DerivedXattrs
         var plan = await BeginAsync(volume, relevant, cancellationToken);
         foreach (var inode in relevant)
         {
-            foreach (ulong ino in inode.Links.Select(link => link.Directory).Where(ino => !plan._marked.Contains(ino)))
-                plan.MarkUpward(ino);
+            foreach (var link in inode.Links)
+            {
+                if (!plan._marked.Contains(link.Directory))
+                    plan.MarkUpward(link.Directory);
+            }
+
             if (inode.Inode.IsFile)
                 plan.Count(inode);
             else
@@ -86,6 +94,24 @@ internal sealed class DerivedXattrs
         return changes;
     }
 
+    /// <summary>The same for changes that were planned before.</summary>
+    public static async Task ApplyAsync(
+        IArchiveVolume volume,
+        IReadOnlyList<XattrChange> changes,
+        Func<ulong, Exception, Task> fail,
+        CancellationToken cancellationToken)
+    {
+        if (changes.Count == 0)
+            return;
+        foreach (var (ino, exception) in await volume.ChangeXattrsAsync(changes, cancellationToken))
+        {
+            if (exception.Fault == VolumeFault.Lost)
+                throw exception;
+            if (exception.Fault == VolumeFault.Refused)
+                await fail(ino, exception);
+        }
+    }
+
     /// <summary>Leaves an outdated directory with only the right mark, before its entries are examined.</summary>
     public static async Task ResetAsync(
         IArchiveVolume volume,
@@ -105,23 +131,6 @@ internal sealed class DerivedXattrs
         await volume.GetPolicyAsync(isFresh: true, cancellationToken),
         (await volume.GetNamesAsync(cancellationToken)).Shared,
         await Ancestors.FindAsync(volume, inodes, cancellationToken));
-
-    private static async Task ApplyAsync(
-        IArchiveVolume volume,
-        IReadOnlyList<XattrChange> changes,
-        Func<ulong, Exception, Task> fail,
-        CancellationToken cancellationToken)
-    {
-        if (changes.Count == 0)
-            return;
-        foreach (var (ino, exception) in await volume.ChangeXattrsAsync(changes, cancellationToken))
-        {
-            if (exception.Fault == VolumeFault.Lost)
-                throw exception;
-            if (exception.Fault == VolumeFault.Refused)
-                await fail(ino, exception);
-        }
-    }
 
     private void MarkUpward(ulong directory)
     {
@@ -162,19 +171,21 @@ internal sealed class DerivedXattrs
     // 0: unknown.
     private ulong FolderOf(LinkRecord link)
     {
+        if (_folders.TryGetValue(link.Directory, out ulong known))
+            return known;
         var upward = _above.ListUpward(link.Directory).ToList();
-        return upward[^1] == InodeState.RootIno ? upward[Math.Max(0, upward.Count - 1 - _policy.FolderDepth)] : 0;
+        return _folders[link.Directory] =
+            upward[^1] == InodeState.RootIno ? upward[Math.Max(0, upward.Count - 1 - _policy.FolderDepth)] : 0;
     }
 
     private void Count(InodeDescription file)
     {
         var (inode, state) = (file.Inode, UsageStates.Of(file));
         string size = inode.Size.ToString(CultureInfo.InvariantCulture);
-        ulong folder = file.Links.Min(FolderOf);
-        var wanted = new Dictionary<string, string>(StringComparer.Ordinal)
-        {
-            [DerivedNames.Total(state, folder, inode.Uid)] = size,
-        };
+        ulong folder = file.Links is [var only] ? FolderOf(only) : file.Links.Min(FolderOf);
+        var wanted = _wanted;
+        wanted.Clear();
+        wanted[DerivedNames.Total(state, folder, inode.Uid)] = size;
         if (!state.LacksCopy() && file.Tag?.Placement?.Stores is { } stores)
             wanted[PlacedTotals.XattrOf(state, folder, stores)] = size;
         if (file.Tag is not null && file.Tag.Placement != Placements.Of(_policy, file, _above, _names))
@@ -189,8 +200,15 @@ internal sealed class DerivedXattrs
         if (_policy.HasTimedRules && !state.LacksCopy() && file is { HasReleasableData: true, IsIndexed: true }
             && file.Tag is { } tag && _relevant.ForPaths(_above.PathsOf(file), inode, _names).ReleaseAfter is { } age)
             wanted[DerivedNames.Due(tag.Used + (long)age.TotalSeconds)] = "";
-        _changes.AddRange(
-            file.Derived.Keys.Except(wanted.Keys).Select(name => new XattrChange(inode.Ino, name, null)));
-        _changes.AddRange(wanted.Except(file.Derived).Select(one => new XattrChange(inode.Ino, one.Key, one.Value)));
+        foreach (var (name, value) in file.Derived)
+        {
+            if (!wanted.TryGetValue(name, out string? right))
+                _changes.Add(new XattrChange(inode.Ino, name, null));
+            else if (right == value)
+                _ = wanted.Remove(name);
+        }
+
+        foreach (var (name, value) in wanted)
+            _changes.Add(new XattrChange(inode.Ino, name, value));
     }
 }

@@ -526,8 +526,9 @@ internal sealed class ChangeArchiver(
         if (busy is not null && records.Count > 0)
             await busy.Mark(cancellation);
         await AddDirectoriesAsync(records, cancellation);
-        await RecordAsync(fsid, records, cancellation);
-        return await TagAsync(tags, counted, fail, cancellation);
+        var planning = DerivedXattrs.PlanAsync(volume, counted, cancellation);
+        await Task.WhenAll(RecordAsync(fsid, records, cancellation), planning);
+        return await TagAsync(tags, [.. await planning], fail, cancellation);
 
         async Task ArchiveOneAsync(InodeDescription file, Action uploaded, CancellationToken cancellationToken)
         {
@@ -577,7 +578,7 @@ internal sealed class ChangeArchiver(
 
     // Returns the seq with which the tags and the derived xattrs are durable.
     private async Task<ulong> TagAsync(
-        List<TagChange> tags, List<InodeDescription> counted, Func<ulong, Exception, Task> fail, CancellationToken end)
+        List<TagChange> tags, List<XattrChange> derived, Func<ulong, Exception, Task> fail, CancellationToken end)
     {
         foreach (var (ino, exception) in tags.Count == 0 ? [] : (await volume.SetTagsAsync(tags, end)).ToList())
         {
@@ -586,10 +587,10 @@ internal sealed class ChangeArchiver(
                 throw exception;
             if (exception.Fault == VolumeFault.Refused)
                 await fail(ino, exception);
-            _ = counted.RemoveAll(file => file.Inode.Ino == ino);
+            _ = derived.RemoveAll(change => change.Ino == ino);
         }
 
-        var derived = await DerivedXattrs.UpdateAsync(volume, counted, fail, end);
+        await DerivedXattrs.ApplyAsync(volume, derived, fail, end);
         if (tags.Count + derived.Count == 0)
             return 0;
 

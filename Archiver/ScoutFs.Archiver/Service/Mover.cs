@@ -141,12 +141,13 @@ internal sealed class Mover : IDisposable
         var began = _time.GetUtcNow();
         _isOnce = true;
         await JoinAsync(cancellationToken);
+        await _usage!.BeginAsync(cancellationToken);
         await _volume.SyncAsync(cancellationToken);
         HasGaps = !await _catalogue!.RepairAsync(cancellationToken);
         _ = await BeginReviewAsync(cancellationToken);
         var archiver = MakeArchiver(_large);
         ulong reached = await SettleAsync(archiver, cancellationToken);
-        for (int passes = 0; passes < MaxPassesOnce && await _usage!.RecountAsync(cancellationToken); passes++)
+        for (int passes = 0; passes < MaxPassesOnce && await _usage.RecountAsync(cancellationToken); passes++)
         {
             await _volume.SyncAsync(cancellationToken);
             reached = await SettleAsync(archiver, cancellationToken);

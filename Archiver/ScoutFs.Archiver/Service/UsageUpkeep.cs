@@ -1,4 +1,5 @@
 using System;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Accounting;
@@ -28,6 +29,13 @@ internal sealed class UsageUpkeep(
         while (relief.Horizon > 0)
             await Task.Delay(Pause, time, cancellationToken);
     });
+
+    /// <summary>Notes that a volume without archived files needs no backfill, which would later read them all again.
+    /// </summary>
+    public Task BeginAsync(CancellationToken cancellationToken) =>
+        group is { IsLeader: true, HasOlderMover: false } && positions.ToDurable().All(seq => seq == 0)
+            ? _recount.BackfillAsync(positions, cancellationToken)
+            : Task.CompletedTask;
 
     /// <summary>Does the counting that is due for unchanged files.</summary>
     /// <returns>Whether it has found outdated directories.</returns>

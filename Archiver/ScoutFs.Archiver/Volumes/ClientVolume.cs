@@ -727,11 +727,14 @@ internal sealed class ClientVolume : IArchiveVolume
     private InodeDescription ToDescription(FileDescription file)
     {
         var others = new SortedDictionary<string, byte[]>(StringComparer.Ordinal);
+        var derived = new Dictionary<string, string>();
         ulong? released = null;
         foreach (var (name, value) in file.Xattrs)
         {
-            // A node of an earlier release lists the volume's settings.
-            if (!IsOwn(name) && (file.State.Ino != InodeState.RootIno || !SettingNames.Includes(name)))
+            // A node of an earlier release lists the volume's settings, which are omitted.
+            if (DerivedNames.Includes(name))
+                derived[name] = Encoding.ASCII.GetString(value);
+            else if (!IsOwn(name) && (file.State.Ino != InodeState.RootIno || !SettingNames.Includes(name)))
                 others[RecordText.Encode(name)] = value;
             else if (ReleasedCopy.VersionOf(name) is { } version && version <= file.State.Version.DataVersion)
                 released = Math.Max(version, released ?? 0);
@@ -747,8 +750,7 @@ internal sealed class ClientVolume : IArchiveVolume
             !HasIndex || file.Xattrs.Keys.Any(ReleaseIndex.IsAttribute))
         {
             KeptBlocks = note?.KeptBlocks ?? 0,
-            Derived = file.Xattrs.Where(xattr => DerivedNames.Includes(xattr.Key))
-                .ToDictionary(xattr => xattr.Key, xattr => Encoding.ASCII.GetString(xattr.Value)),
+            Derived = derived,
             IsIndexedAsExcluded = file.Xattrs.ContainsKey(ReleaseIndex.Excluded),
             GatewayFlags = ReadsGatewayFlags ? GatewayXattr.FlagsOf(others) : GatewayFlags.None,
         };
