@@ -34,6 +34,10 @@ internal sealed class CopyEvidence(IObjectStore store, string location, TimeProv
     private const int MaxUnsaved = 256;
     private const int MaxPartlyRead = 1000;
     private const int MaxCached = 16;
+    private const ulong MaxTrialBytes = 8 << 20;
+
+    // Other reads wait so long for the first small one, which may save each of them a request.
+    private static readonly TimeSpan TrialPatience = TimeSpan.FromSeconds(1);
 
     // Younger evidence is not renewed. The clocks of nodes may differ by as much.
     private static readonly TimeSpan Resolution = TimeSpan.FromDays(1);
@@ -55,6 +59,7 @@ internal sealed class CopyEvidence(IObjectStore store, string location, TimeProv
 
     // The store's response to a read has said the same as its assessment.
     private volatile bool _readsAssess;
+    private Task? _trial;
 
     /// <summary>The last object that was assessed has no version, so each release reads its copy.</summary>
     public bool? LacksVersions { get; set; }
@@ -86,12 +91,25 @@ internal sealed class CopyEvidence(IObjectStore store, string location, TimeProv
     /// the bytes; null if there is none.</summary>
     public async Task<Assessment?> AssessReadAsync(CopyRecord copy, Func<Task> read, CancellationToken end)
     {
-        bool isWitnessed = _readsAssess && !copy.IsMapped;
-        var before = isWitnessed ? null : await AssessAsync(store, copy.Key, copy.IsMapped ? copy.MapKey : null, end);
-        var seen = await ReadWitness.RunAsync(store, copy.Key, read, end);
-        if (!copy.IsMapped)
-            _readsAssess = seen is not null && (isWitnessed || seen == before);
-        return isWitnessed ? seen : before;
+        var own = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        if (copy is { IsMapped: false, Bytes: <= MaxTrialBytes }
+            && Interlocked.CompareExchange(ref _trial, own.Task, null) is { } trial)
+            await trial.WaitAsync(TrialPatience, time, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        try
+        {
+            bool isWitnessed = _readsAssess && !copy.IsMapped;
+            var before = isWitnessed
+                ? null
+                : await AssessAsync(store, copy.Key, copy.IsMapped ? copy.MapKey : null, end);
+            var seen = await ReadWitness.RunAsync(store, copy.Key, read, end);
+            if (!copy.IsMapped)
+                _readsAssess = seen is not null && (isWitnessed || seen == before);
+            return isWitnessed ? seen : before;
+        }
+        finally
+        {
+            own.SetResult();
+        }
     }
 
     /// <summary>The note of an object; null if it has none.</summary>

@@ -153,6 +153,7 @@ internal sealed class PlacementSteps(World world, PolicyModel policy, PlacementM
         _ = await node.RestoreVersion(path, file, "restored").RunAsync(world);
         model.Sample();
         new Applications(world, Volume).Remove("restored");
+        Volume.Commit();
     }
 
     // Checks must not fill a store.

@@ -4,8 +4,10 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Tests.Simulated;
 
 namespace ScoutFs.Archiver.Tests.Stores;
@@ -74,6 +76,22 @@ internal sealed class RequestCountTests
         Assert.That(found?.Version, Is.EqualTo(wholeReads == 1 ? Tag : null));
         Assert.That(server.Requests, Has.All.StartWith("GET"));
         Assert.That(ReadWitness.Find("key"), Is.Null);
+    }
+
+    [Test]
+    public async Task Reads_ThatBeginTogether_LookUpOnlyTheFirstObject()
+    {
+        using var server = new ScriptedS3
+        {
+            Respond = _ => ScriptedS3.Response(200, "", header: "ETag: \"one-1\""),
+        };
+        using var store = server.OpenStore(TimeSpan.FromMinutes(1));
+        var evidence = new CopyEvidence(store, "place", new FakeTimeProvider());
+        await Task.WhenAll(Enumerable.Range(0, 20).Select(i => evidence.AssessReadAsync(
+            new CopyRecord { Key = $"key{i}", Version = 1, Size = 0, Bytes = 0, Sha256 = "" },
+            async () => await (await store.OpenAsync($"key{i}", 0, null, None)).DisposeAsync(),
+            None)));
+        Assert.That(server.Requests, Has.Exactly(1).StartWith("HEAD"));
     }
 
     [Test]
