@@ -50,8 +50,8 @@ internal static class DaemonPath
             return program;
         MakeExecutable(program);
 
-        // The daemon may start the archiver, and "up" the console, which starts scoutfs.
-        foreach (string name in (string[])["scoutfs-archiver", "scoutfs-console", "scoutfs"])
+        // The daemon may start the archiver, and "up" the console.
+        foreach (string name in (string[])["scoutfs-archiver", "scoutfs-console"])
         {
             string companion = Path.Combine(Path.GetDirectoryName(program)!, name);
             if (File.Exists(companion))

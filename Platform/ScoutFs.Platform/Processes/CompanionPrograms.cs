@@ -6,8 +6,9 @@ namespace ScoutFs.Platform.Processes;
 /// <summary>Locates the product's other programs. PATH is not searched, because the caller may be privileged.</summary>
 public static class CompanionPrograms
 {
-    /// <summary>The path of <c>scoutfs</c>.</summary>
-    public static string Cli => PathOf("ScoutFs.Cli", "scoutfs");
+    /// <summary>The path of <c>scoutfs</c>. On Linux it bypasses the launcher, which a .NET tool keeps elsewhere.
+    /// </summary>
+    public static string Cli => PathOf("ScoutFs.Cli", OperatingSystem.IsWindows() ? "scoutfs" : "scoutfs.bin");
 
     /// <summary>The path of <c>scoutfs-archiver</c>.</summary>
     public static string Archiver => PathOf("ScoutFs.Archiver", "scoutfs-archiver");
