@@ -97,6 +97,12 @@ internal sealed class NameBinder(
     public async ValueTask<NtStatus> CheckRootsAsync(
         OpenRequest request, FoundPath found, CancellationToken cancellationToken)
     {
+        if (gate.Resent.HasOpens && gate.Resent.IsSuspect(request.Path, request.ProcessId))
+        {
+            events.NameStillOpen(request.Path);
+            return NtStatus.SharingViolation;
+        }
+
         var stale = ListStaleDirectories(request, found);
         if (stale?.Exists(file => gate.MayBeRoot(file, request.ProcessId)) == true)
             return await RefuseAsync(request, stale[0], cancellationToken);

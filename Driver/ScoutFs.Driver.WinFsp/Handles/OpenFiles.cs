@@ -5,6 +5,7 @@ using System.Threading;
 using ScoutFs.Driver.WinFsp.Names;
 using ScoutFs.Driver.WinFsp.Primitives;
 using ScoutFs.Driver.WinFsp.Security;
+using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Locking;
 
 namespace ScoutFs.Driver.WinFsp.Handles;
@@ -23,6 +24,9 @@ internal sealed class OpenFiles(UpcaseTable upcase)
 
     // The opens by an alias, under the path that it stands for.
     private readonly Dictionary<PathKey, List<OpenFile>> _byAlias = [];
+
+    // The targets of renames that share the driver's node of another directory, and so have no key.
+    private readonly List<OpenFile> _unkeyedTargets = [];
 
     // The inodes whose contents agents are replacing, once for each call.
     private readonly List<ulong> _replacing = [];
@@ -419,6 +423,21 @@ internal sealed class OpenFiles(UpcaseTable upcase)
         return stale;
     }
 
+    /// <summary>Whether Windows has opened the target directory of a rename by a path that leads elsewhere now.
+    /// </summary>
+    public bool HasStaleRenameTarget(in FoundPath target)
+    {
+        if (ListStaleDirectories(target, includesLast: false)?.Exists(static old => old.IsRenameTarget) == true)
+            return true;
+        var (directory, path) = (target.Directory, PathAlias.Strip(target.Path));
+        var key = KeyOf(path[..Math.Max(1, PathParts.NameStart(path) - 1)]);
+        lock (_mutex)
+        {
+            return _unkeyedTargets.Exists(
+                file => file.Ino != directory && !file.HasNoHandle && KeyOf(PathAlias.Strip(file.Path)) == key);
+        }
+    }
+
     /// <summary>Lists the handles of other inodes that the driver knows by a path; null if there are none.</summary>
     public List<OpenFile>? ListStale(string path, ulong ino)
     {
@@ -478,6 +497,8 @@ internal sealed class OpenFiles(UpcaseTable upcase)
         file.IsCountedDirectory = file.IsDirectory && file.Key != default;
         if (file.IsCountedDirectory)
             _directoryCount++;
+        else if (file.IsDirectory && file.Ino != FormatConstants.RootIno)
+            _unkeyedTargets.Add(file);
         if (PathAlias.LengthIn(file.Path) != 0)
             AddAlias(file);
         file.Next = last;
@@ -526,6 +547,7 @@ internal sealed class OpenFiles(UpcaseTable upcase)
 
     private bool TryTakeOut(OpenFile file)
     {
+        _ = _unkeyedTargets.Remove(file);
         var before = _byInode.GetValueOrDefault(file.Ino);
         if (before == file && file.Next is null)
             return _byInode.Remove(file.Ino);

@@ -79,6 +79,7 @@ internal sealed class FileRenamer(
         file.IsRefused = !_gate.MayEvict(file) || !await _binder.IsStaleAsync(file, cancellationToken);
         if (file.IsRefused)
             return NtStatus.AccessDenied;
+        _gate.OnEvicting(file);
         if (NameEvictions.IsUnused(newPath))
         {
             _ = _open.Rename(file, newPath, null);
@@ -115,7 +116,7 @@ internal sealed class FileRenamer(
             return NtStatus.ObjectPathNotFound;
 
         // Another node may have replaced the target's directory since Windows has opened it.
-        if (_open.ListStaleDirectories(target, includesLast: false)?.Exists(static old => old.IsRenameTarget) == true)
+        if (_open.HasStaleRenameTarget(target))
             return NtStatus.SharingViolation;
 
         // The new name as it will be stored. The existing entry may differ in case.

@@ -99,6 +99,13 @@ internal sealed class OpenGate(
     public bool MayEvict(OpenFile file) => !IsRecalling(file.Path)
         && !open.ListAtOrBelow(file).Exists(root => root.IsRenameTarget || IsRootOfResentOpen(root));
 
+    /// <summary>Notes that an eviction takes its path from an open, and from those below it.</summary>
+    public void OnEvicting(OpenFile file)
+    {
+        foreach (var root in Resent.HasOpens ? open.ListAtOrBelow(file) : [])
+            Resent.Suspect(PathAlias.Strip(root.Path), processId => MayBeRoot(root, processId));
+    }
+
     /// <summary>Whether Windows may hold modified pages for an open that need a recall before they are written.
     /// </summary>
     public bool WouldWritebackWait(OpenFile file) =>

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Threading;
 using ScoutFs.Driver.WinFsp.Names;
 
@@ -13,6 +14,10 @@ internal sealed class ResentOpens(TimeSpan lifetime, TimeProvider time)
 {
     private readonly Lock _mutex = new();
     private readonly List<(string Path, int ProcessId, ulong Tag, long Timestamp)> _opens = [];
+
+    // An arrival may be another thread's open of the same path, so it does not prove that the resent one has arrived.
+    private readonly Queue<(string Path, int ProcessId, long Timestamp)> _recent = [];
+    private readonly Queue<(string Path, int ProcessId, long Timestamp)> _suspects = [];
     private volatile bool _hasOpens;
 
     /// <summary>Whether there may be any.</summary>
@@ -23,7 +28,9 @@ internal sealed class ResentOpens(TimeSpan lifetime, TimeProvider time)
     {
         lock (_mutex)
         {
-            _opens.Add((PathAlias.Strip(path), processId, tag, time.GetTimestamp()));
+            path = PathAlias.Strip(path);
+            _opens.Add((path, processId, tag, time.GetTimestamp()));
+            _recent.Enqueue((path, processId, time.GetTimestamp()));
             RemoveExpired();
         }
     }
@@ -51,16 +58,52 @@ internal sealed class ResentOpens(TimeSpan lifetime, TimeProvider time)
         lock (_mutex)
         {
             RemoveExpired();
-            return _opens
-                .FindAll(open => open.Path.StartsWith(root, StringComparison.OrdinalIgnoreCase)
-                    && open.Path.AsSpan(root.Length) is ['\\' or ':', ..])
-                .ConvertAll(static open => open.ProcessId);
+            return _opens.FindAll(open => IsBelow(open.Path, root)).ConvertAll(static open => open.ProcessId);
         }
+    }
+
+    /// <summary>Notes that a handle loses its path. Recent opens below it may be relative to it, and still on their
+    /// way.</summary>
+    public void Suspect(string root, Func<int, bool> mayOwnHandle)
+    {
+        lock (_mutex)
+        {
+            RemoveExpired();
+            foreach (var open in _recent.Where(open => IsBelow(open.Path, root) && mayOwnHandle(open.ProcessId)))
+                _suspects.Enqueue(open with { Timestamp = time.GetTimestamp() });
+        }
+    }
+
+    /// <summary>Whether an open may be relative to a handle that has lost its path since it was first sent.</summary>
+    public bool IsSuspect(string path, int processId)
+    {
+        lock (_mutex)
+        {
+            RemoveExpired();
+            foreach (var open in _suspects)
+            {
+                if (open.ProcessId == processId && path.AsSpan(PathAlias.LengthIn(path)).SequenceEqual(open.Path))
+                    return true;
+            }
+
+            return false;
+        }
+    }
+
+    private static bool IsBelow(string path, string root) =>
+        path.StartsWith(root, StringComparison.OrdinalIgnoreCase) && path.AsSpan(root.Length) is ['\\' or ':', ..];
+
+    private void RemoveExpired(Queue<(string Path, int ProcessId, long Timestamp)> opens)
+    {
+        while (opens.TryPeek(out var oldest) && time.GetElapsedTime(oldest.Timestamp) > lifetime)
+            _ = opens.Dequeue();
     }
 
     private void RemoveExpired()
     {
         _ = _opens.RemoveAll(open => time.GetElapsedTime(open.Timestamp) > lifetime);
-        _hasOpens = _opens.Count > 0;
+        RemoveExpired(_recent);
+        RemoveExpired(_suspects);
+        _hasOpens = _recent.Count + _suspects.Count > 0;
     }
 }

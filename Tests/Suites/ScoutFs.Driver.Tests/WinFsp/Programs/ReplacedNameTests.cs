@@ -225,6 +225,30 @@ internal sealed class ReplacedNameTests : DriveFixture
         Assert.That(Callbacks.Rename(null, file, @"\tmp", @"\c\f", true), Is.EqualTo(STATUS_SHARING_VIOLATION));
     }
 
+    // The old handle keeps its path, so the target directory shares its node in the driver.
+    [Test]
+    public async Task Rename_WhoseTargetDirectoryIsReplacedBesideAnOldHandle_IsRefused()
+    {
+        Expect(Calls.CreateDirectory(@"X:\c"), Calls.CreateDirectory(@"X:\n"));
+        var other = new NtCalls(Mount.Host) { Caller = SimulatedDrive.Stranger };
+        var parameters = new CreateParameters { Access = Rights.AllRead, Share = (uint)FileShare.ReadWrite };
+        Assert.That(other.Create(@"\??\X:\c", parameters, out _).Status, Is.Zero);
+        var file = Open(@"X:\tmp", Rights.Delete, FileMode.CreateNew);
+        await RenameAsync("c", "v");
+        await RenameAsync("n", "c");
+        int thread = Environment.CurrentManagedThreadId;
+        Kernel.Preemptions.OpenAnswered = path =>
+        {
+            if (path != @"\c" || Environment.CurrentManagedThreadId != thread)
+                return;
+            Kernel.Preemptions.OpenAnswered = null;
+            foreach (var (from, to) in new[] { (Name("c"), Name("n")), (Name("v"), Name("c")) })
+                _ = NodeComparison.Wait(Fs.RenameAsync(Root, from, Root, to, false, default));
+        };
+        Assert.That(Kernel.Rename(file, @"\??\X:\c\f").Status, Is.EqualTo(STATUS_SHARING_VIOLATION));
+        Assert.That(Kernel.Preemptions.OpenAnswered, Is.Null);
+    }
+
     [Test]
     public async Task PosixRename_ToTheStalePathOfADirectoryHandle_IsRefused()
     {
