@@ -41,6 +41,11 @@ internal sealed record CopyRecord
     /// <summary>It shares its object with other files, so only cleaning of containers may delete that.</summary>
     public bool IsMember => Offset != 0;
 
+    /// <summary>What to tell whoever gets its data, if the file changed while it was read; else null.</summary>
+    public string? FindWarning() => ArchiveKeys.IsBusyContents(Key)
+        ? "It changed while it was archived, so its data may mix several versions. Check it before you use it."
+        : null;
+
     /// <summary>The key of the map.</summary>
     public string MapKey => Key + ".map";
 

@@ -64,6 +64,8 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         if (WhyNotRestore(record) is { } reason)
             throw new VolumeCallException(VolumeFault.Gone, reason);
         ulong ino = IsDry ? 0 : await MakeFileAsync(User?.Strip(record) ?? record, places);
+        if (record.Copy?.FindWarning() is { } warning)
+            Report($"{places[0].Path}: {warning}");
         Created(new NamedFile(places[0].Path, ino, IsOperand: false), record);
         return ino;
     }

@@ -63,6 +63,8 @@ internal sealed class InodeRebuild(
             report($"{Path()} has no copy, so it is restored empty.");
         }
 
+        if (record.Copy?.FindWarning() is { } warning)
+            report($"{Path()}: {warning}");
         bool isMissing = record.Copy is not null && !await _presence.IsThereAsync(record.Copy, cancellationToken);
         if (isMissing && record.Copy is { } copy)
         {

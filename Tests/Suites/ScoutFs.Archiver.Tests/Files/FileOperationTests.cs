@@ -276,6 +276,24 @@ internal sealed class FileOperationTests
     }
 
     [Test]
+    public async Task RestoreFile_CopiedWhileItChanged_IsNamed([Values] bool isMixed)
+    {
+        string key = isMixed
+            ? ArchiveKeys.NewBusyContents(SimulatedVolume.Fsid, Ino, 1)
+            : ArchiveKeys.OfContents(SimulatedVolume.Fsid, Ino, 1);
+        var copy = new CopyRecord { Key = key, Version = 1, Size = 1, Sha256 = "" };
+        var record = new InodeRecord { Ino = Ino, Time = 0, Mode = 0x81a4, Size = 1, Copy = copy };
+        var restorer = new InodeRestorer(_archive.Volume, _archive.Contents);
+        var restore = new TreeRestore(_archive.Volume, restorer, now: 0, (_, reason) => Assert.Fail(reason))
+        {
+            IsDry = true,
+            Report = _archive.Said.Add,
+        };
+        _ = await restore.RestoreFileAsync(record, [new TreeRestore.Place(1, "log", "log")]);
+        Assert.That(_archive.Said, Has.Exactly(isMixed ? 1 : 0).StartsWith("log: It changed while"));
+    }
+
+    [Test]
     public async Task RestoreTree_Interrupted_IsResumed()
     {
         _archive.Volume.Write(11, "second", Data);

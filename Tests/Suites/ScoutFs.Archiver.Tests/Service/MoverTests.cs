@@ -257,6 +257,9 @@ internal sealed class MoverTests
             await RunUntilAsync(archive, AgeAndFindCopyAsync, cancellationToken);
         Assert.That(await ListAsync(archive, Fsid), Is.EqualTo(["old 01", "log 02"]));
         Assert.That(await archive.Volume.FindTagAsync(11, None), Is.Null);
+        var rebuild = new VolumeRebuild(new SimulatedVolume(), archive.Store, archive.Said.Add);
+        await rebuild.RunAsync(Fsid, 7, long.MaxValue, 1, None);
+        Assert.That(archive.Said, Has.One.Contains("may mix").And.Some.StartsWith("log: It changed while"));
 
         archive.Volume.Busy = null;
         archive.Volume.Overwrite(11, [3]);
