@@ -114,6 +114,10 @@ internal sealed class PlacementSteps(World world, PolicyModel policy, PlacementM
             Stores.Sort((one, other) => (other == store).CompareTo(one == store));
             model.Sample();
             await RequireAsync(node, "init");
+            await CatchUpAsync(node);
+
+            // The manual's next step, which copies the earlier versions that rules have kept out of this store.
+            _ = await new Request(node, "verify") { MayFail = true }.RunAsync(world);
         }
 
         await CatchUpAsync(node);
@@ -160,7 +164,7 @@ internal sealed class PlacementSteps(World world, PolicyModel policy, PlacementM
     private async Task VerifyAsync(Node node)
     {
         var verify = await RequireAsync(node, "verify");
-        if (!verify.Prints(" 0 wrong") && !verify.Prints("repaired from another store"))
+        if (!verify.Prints(" 0 wrong"))
             throw new ViolationException("verify finds faults", $"{verify}");
     }
 
