@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using ScoutFs.Installer.Tools;
 
 namespace ScoutFs.Installer;
 

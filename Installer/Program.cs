@@ -4,6 +4,7 @@ using System.IO;
 using System.Linq;
 using System.Xml.Linq;
 using ScoutFs.Installer.Debian;
+using ScoutFs.Installer.Tools;
 
 namespace ScoutFs.Installer;
 

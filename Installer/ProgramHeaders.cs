@@ -2,6 +2,7 @@ using System;
 using System.IO;
 using System.Linq;
 using System.Reflection.PortableExecutable;
+using ScoutFs.Installer.Tools;
 
 namespace ScoutFs.Installer;
 

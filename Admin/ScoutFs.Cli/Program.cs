@@ -9,11 +9,12 @@ using ScoutFs.Cli.Bridge;
 using ScoutFs.Cli.Clusters;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Cli.Offline;
-using ScoutFs.Cli.Offline.Files;
 using ScoutFs.Cli.SelfTest;
+using ScoutFs.Cli.SelfTest.Harness;
 using ScoutFs.Cli.Setup;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cli.Support;
+using ScoutFs.Cli.Tour;
 using ScoutFs.Devices;
 using ScoutFs.Platform.Windows;
 
@@ -26,15 +27,6 @@ namespace ScoutFs.Cli;
 /// </remarks>
 internal static class Program
 {
-    /// <summary>Exit code for a usage error: EX_USAGE from sysexits.h.</summary>
-    internal const int ExitUsage = 64;
-
-    /// <summary>Exit code for an interrupted command: 128 + SIGINT, as in shells.</summary>
-    internal const int ExitInterrupted = 130;
-
-    /// <summary>Exit code when the reader of standard output has closed the pipe: 128 + SIGPIPE.</summary>
-    internal const int ExitBrokenPipe = 141;
-
     private static async Task<int> Main(string[] args)
     {
         using var encoding = Utf8Console.Enter();
@@ -53,7 +45,7 @@ internal static class Program
         console.Output = System.IO.TextWriter.Null;
         int exitCode = system.Arguments is { } own
             ? await RunAsync([.. own], console, signals.Token)
-            : system.Fault is null ? 0 : ExitUsage;
+            : system.Fault is null ? 0 : CliExitCodes.Usage;
         return SystemMountLine.ExitCodeOf(exitCode);
     }
 
@@ -71,7 +63,7 @@ internal static class Program
         }
         catch (OutputClosedException)
         {
-            return ExitBrokenPipe;
+            return CliExitCodes.BrokenPipe;
         }
         catch (Exception exception)
         {
@@ -121,11 +113,11 @@ internal static class Program
             .. ArchiveCommands.Create(),
             CertCommands.Create(),
             VolumeCommands.Create(),
-            SupportBundleCommand.Create(),
-            TourCommand.Create(),
+            SupportBundleCommand.Create(RunAsync),
+            TourCommand.Create(RunAsync),
             CompletionCommand.Create(),
             SetupCommand.Create(),
-            BridgeCommand.Create(),
+            BridgeCommand.Create(RunAsync),
         ];
         foreach (var command in commands)
             root.Add(command);
@@ -148,7 +140,7 @@ internal static class Program
             if (fault is not null && !args.Contains("-h"))
             {
                 CliErrors.ReportLinuxUsage(ofLinux.Name, fault, console);
-                return ExitUsage;
+                return CliExitCodes.Usage;
             }
 
             args = [args[0], .. fault is null ? arranged : ["--help"]];

@@ -4,10 +4,12 @@ using System.Globalization;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
 using Microsoft.Win32.SafeHandles;
-using ScoutFs.Driver.Fuse.Coherence;
 using ScoutFs.Driver.Fuse.Mounting;
 using ScoutFs.Driver.Fuse.Operations;
+using ScoutFs.Driver.Fuse.Primitives;
 using ScoutFs.Driver.Fuse.Protocol;
+using ScoutFs.Driver.Fuse.Settings;
+using ScoutFs.Driver.Fuse.Threads;
 using ScoutFs.Driver.Fuse.Transport;
 using ScoutFs.Volume.Mounting;
 

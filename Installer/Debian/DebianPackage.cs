@@ -5,6 +5,7 @@ using System.IO;
 using System.Linq;
 using System.Runtime.Versioning;
 using System.Text.RegularExpressions;
+using ScoutFs.Installer.Tools;
 
 namespace ScoutFs.Installer.Debian;
 

@@ -1,7 +1,6 @@
 using System;
 using System.IO;
 using System.Threading.Tasks;
-using ScoutFs.Devices.Reservations;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Devices;
@@ -24,7 +23,7 @@ public sealed partial class RawBlockDevice
             return null;
         return OperatingSystem.IsWindows()
             ? new WindowsScsiPath(
-                Name, new WindowsDiskIoctls(_handle), new WindowsDisks(), DiskReservation.CommandTimeout)
+                Name, new WindowsDiskIoctls(_handle), new WindowsDisks(), PersistentReserve.CommandTimeout)
             : LinuxScsiPaths.Open(Name, out refusal);
     }
 

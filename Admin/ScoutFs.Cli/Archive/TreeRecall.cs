@@ -6,7 +6,6 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.AdminApi;
-using ScoutFs.Cli.Bridge;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc.Archive;
@@ -91,7 +90,7 @@ internal sealed class TreeRecall(CliConsole console, bool waits)
     {
         var operands = paths.Select(path => path.StartsWith('-') ? $"./{path}" : path);
         string[] options = waits ? [] : ["--no-wait"];
-        var start = new ProcessStartInfo(BridgeArchiver.Find(), ["recall", .. options, .. operands])
+        var start = new ProcessStartInfo(DaemonPath.FindArchiver(), ["recall", .. options, .. operands])
         {
             // Its progress and failures go to standard error. This command prints no summary.
             RedirectStandardOutput = true,

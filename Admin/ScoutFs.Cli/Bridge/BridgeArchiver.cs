@@ -3,11 +3,9 @@ using System.Collections.Generic;
 using System.ComponentModel;
 using System.Diagnostics;
 using System.IO;
-using System.Linq;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cli.Mounts;
 using ScoutFs.Platform.Processes;
 
 namespace ScoutFs.Cli.Bridge;
@@ -16,15 +14,6 @@ namespace ScoutFs.Cli.Bridge;
 internal static class BridgeArchiver
 {
     private const int ExitUsage = 64;
-
-    /// <summary>Returns the path of the archiver, or the expected one if it is not installed.</summary>
-    public static string Find()
-    {
-        string name = OperatingSystem.IsWindows() ? "scoutfs-archiver.exe" : "scoutfs-archiver";
-        string? searchPath = Environment.GetEnvironmentVariable("PATH");
-        return DaemonPath.ListPlaces(AppContext.BaseDirectory, "ScoutFs.Archiver", name, searchPath)
-            .FirstOrDefault(File.Exists) ?? Path.Combine(AppContext.BaseDirectory, name);
-    }
 
     /// <summary>Runs one command with --json. Its warnings become notes immediately, and its errors the failure.
     /// </summary>

@@ -20,25 +20,25 @@ namespace ScoutFs.Cli.Bridge;
 internal static class BridgeCommand
 {
     /// <summary>The command.</summary>
-    public static Command Create()
+    public static Command Create(CliRunner run)
     {
         var command = new CliCommand("admin-bridge", "Executes requests from the PowerShell cmdlets.")
         {
             Hidden = true,
             Examples = { new("admin-bridge", "Read requests from standard input, one JSON object per line") },
         };
-        command.OnRun((_, console, cancellationToken) => RunAsync(console, cancellationToken));
+        command.OnRun((_, console, cancellationToken) => RunAsync(run, console, cancellationToken));
         return command;
     }
 
-    private static async Task<int> RunAsync(CliConsole console, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(CliRunner run, CliConsole console, CancellationToken cancellationToken)
     {
         // Ignore Ctrl-C. The parent process handles it and closes our standard input to cancel.
         console.Interrupted = _ => { };
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var requests = Channel.CreateUnbounded<string>();
         var reading = ReadAsync(console, requests.Writer, end);
-        using (var session = new BridgeSession(console))
+        using (var session = new BridgeSession(run, console))
         {
             await foreach (string request in requests.Reader.ReadAllAsync(CancellationToken.None))
                 await session.AnswerAsync(request, end.Token);

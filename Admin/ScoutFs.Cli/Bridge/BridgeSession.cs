@@ -11,6 +11,7 @@ using Grpc.Core;
 using ScoutFs.AdminApi;
 using ScoutFs.Cli.Archive;
 using ScoutFs.Cli.Archive.Calls;
+using ScoutFs.Cli.Mounts;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Volume.Primitives;
 
@@ -24,15 +25,18 @@ internal sealed class BridgeSession : IDisposable
     // Faster updates would be unreadable.
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(200);
 
+    private readonly CliRunner _run;
     private readonly CliConsole _console;
     private readonly BridgeOutput _output;
     private readonly BridgeNodes _nodes;
     private long? _progressAt;
 
     /// <summary>Creates a session.</summary>
+    /// <param name="run">Runs the requests that are command lines.</param>
     /// <param name="console">Responses go to its standard output.</param>
-    public BridgeSession(CliConsole console)
+    public BridgeSession(CliRunner run, CliConsole console)
     {
+        _run = run;
         _console = console;
         _output = new BridgeOutput(console.OutputBytes);
         _nodes = new BridgeNodes(console.Time);
@@ -153,7 +157,7 @@ internal sealed class BridgeSession : IDisposable
     private async Task RunArchiverAsync(IEnumerable<string> words, CancellationToken cancellationToken)
     {
         long count = 0;
-        if (await BridgeArchiver.RunAsync(BridgeArchiver.Find(), words, _output, Forward, cancellationToken))
+        if (await BridgeArchiver.RunAsync(DaemonPath.FindArchiver(), words, _output, Forward, cancellationToken))
             End();
 
         void Forward(string json)
@@ -205,7 +209,7 @@ internal sealed class BridgeSession : IDisposable
             OpenInput = () => Stream.Null,
             ShowProgress = ShowProgress,
         };
-        int exitCode = await Program.RunAsync(words, console, cancellationToken);
+        int exitCode = await _run(words, console, cancellationToken);
 
         // The command may have mounted or unmounted a volume.
         _nodes.Forget();
@@ -213,7 +217,7 @@ internal sealed class BridgeSession : IDisposable
         {
             _output.Fail(failure.Error?.ToString() ?? UnknownFailure, failure.Message);
         }
-        else if (exitCode == Program.ExitInterrupted)
+        else if (exitCode == CliExitCodes.Interrupted)
         {
             _output.Fail("Cancelled", "The operation was interrupted.");
         }

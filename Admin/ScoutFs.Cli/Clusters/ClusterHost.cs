@@ -8,8 +8,8 @@ using System.Threading.Tasks;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Cli.Setup;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc.Security;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Cluster.Runtime.Security;
 using ScoutFs.Devices;
 using ScoutFs.Platform.Files;
 using ScoutFs.Platform.Hosts;
@@ -198,6 +198,6 @@ internal sealed record ClusterHost(string ConfigurationFile, IVolumeService Serv
             ],
             cancellationToken);
         if (exitCode != 0)
-            throw new AlreadyReportedException(output, exitCode == Program.ExitUsage ? exitCode : 1);
+            throw new AlreadyReportedException(output, exitCode == CliExitCodes.Usage ? exitCode : 1);
     }
 }

@@ -11,8 +11,8 @@ using ScoutFs.AdminApi;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Cli.Offline.Files;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc.Security;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Cluster.Runtime.Security;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline.Mkfs;
 using ScoutFs.Volume.Primitives;
@@ -284,7 +284,7 @@ internal sealed class ClusterSetupCommands
             throw new AlreadyReportedException(
                 $"\"{name}\" cannot be the name of a volume. Give one with --name: up to 64 letters, digits, '-', '_' "
                 + "and '.', not starting with '-' or '.'.",
-                Program.ExitUsage);
+                CliExitCodes.Usage);
         }
 
         List<string> options = [.. ClusterSettings.Split(parse.GetValue(_options) ?? [])];
@@ -294,7 +294,7 @@ internal sealed class ClusterSetupCommands
             options.Add($"fence_program={Path.GetFullPath(program)}");
         string? redfish = parse.GetValue(_redfish);
         if (redfish is not null && ClusterSettings.ValueOf(options, "fence") is { } method and not "redfish")
-            throw new AlreadyReportedException($"--redfish cannot be used with fence={method}.", Program.ExitUsage);
+            throw new AlreadyReportedException($"--redfish cannot be used with fence={method}.", CliExitCodes.Usage);
         if (redfish is not null)
             options.Add("fence=redfish");
         string? refused = options.Find(static option => option == "fence=none" || ClusterSettings.NameOf(option)
@@ -303,7 +303,7 @@ internal sealed class ClusterSetupCommands
         {
             throw new AlreadyReportedException(
                 $"The mount option {refused} cannot be used here. Leave it out, or use \"scoutfs mount\".",
-                Program.ExitUsage);
+                CliExitCodes.Usage);
         }
 
         return new ClusterRequest(name, parse.GetRequiredValue(_meta), parse.GetRequiredValue(_data), mountPoint)

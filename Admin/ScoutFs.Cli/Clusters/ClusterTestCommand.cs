@@ -4,8 +4,8 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc.Security;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Cluster.Runtime.Security;
 
 namespace ScoutFs.Cli.Clusters;
 

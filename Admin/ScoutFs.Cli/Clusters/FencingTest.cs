@@ -7,11 +7,11 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.AdminApi;
 using ScoutFs.Cluster.Grpc.Admin;
-using ScoutFs.Cluster.Grpc.Fencing;
-using ScoutFs.Cluster.Grpc.Fencing.Redfish;
-using ScoutFs.Cluster.Grpc.Transport;
-using ScoutFs.Cluster.Grpc.Wire;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Cluster.Runtime.Fencing;
+using ScoutFs.Cluster.Runtime.Fencing.Redfish;
+using ScoutFs.Cluster.Runtime.Transport;
+using ScoutFs.Cluster.Runtime.Wire;
 using ScoutFs.Platform.Hosts;
 using ScoutFs.Volume.Primitives;
 

@@ -118,7 +118,7 @@ internal static class NodeStart
             if (report.Error is { } error)
             {
                 int exitCode = await process.WaitForExitAsync(cancellationToken);
-                throw new AlreadyReportedException(error, exitCode == Program.ExitUsage ? exitCode : 1);
+                throw new AlreadyReportedException(error, exitCode == CliExitCodes.Usage ? exitCode : 1);
             }
 
             isMounted = true;

@@ -93,7 +93,7 @@ internal static class ScrubCommands
                 if (percent is < 1 or > 100)
                 {
                     console.Refuse(null, "--load takes a number from 1 to 100.");
-                    return Program.ExitUsage;
+                    return CliExitCodes.Usage;
                 }
 
                 string mountPoint = MountPointPath.Resolve(parse.GetRequiredValue(directory));

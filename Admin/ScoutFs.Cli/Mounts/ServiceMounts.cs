@@ -3,7 +3,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.AdminApi;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc.Liveness;
+using ScoutFs.Cluster.Runtime.Liveness;
 
 namespace ScoutFs.Cli.Mounts;
 
@@ -40,7 +40,7 @@ internal static class ServiceMounts
         if (reply.Error is not { } error)
             return true;
         throw reply.IsUsageError
-            ? new AlreadyReportedException(error, Program.ExitUsage)
+            ? new AlreadyReportedException(error, CliExitCodes.Usage)
             : new AlreadyReportedException(
                 $"{error} (Reported by the ScoutFs service; --no-service mounts under your own account.)", 1);
     }

@@ -4,6 +4,7 @@ using System.Globalization;
 using System.IO;
 using System.Linq;
 using ScoutFs.AdminApi;
+using ScoutFs.Cli.Shared;
 
 namespace ScoutFs.Cli.Mounts;
 
@@ -109,8 +110,8 @@ internal sealed record SystemMountLine(IReadOnlyList<string>? Arguments, string?
     public static int ExitCodeOf(int exitCode) => exitCode switch
     {
         0 => 0,
-        Program.ExitUsage => ExitWrongCall,
-        Program.ExitInterrupted => ExitInterrupted,
+        CliExitCodes.Usage => ExitWrongCall,
+        CliExitCodes.Interrupted => ExitInterrupted,
         _ => ExitFailed,
     };
 

@@ -88,7 +88,7 @@ internal sealed class UpSession
         }
         catch (OutputClosedException)
         {
-            return Program.ExitBrokenPipe;
+            return CliExitCodes.BrokenPipe;
         }
         catch (IOException exception)
         {
@@ -177,7 +177,7 @@ internal sealed class UpSession
             return ReportEnd(await ended);
         _console.Note($"The node, process {_process.ProcessId}, keeps running until all data is written. "
             + "Killing it loses the unwritten data.");
-        return Program.ExitInterrupted;
+        return CliExitCodes.Interrupted;
     }
 
     // Reports what a slow unmount is waiting for, such as a full disk.

@@ -1,13 +1,11 @@
 using System;
 using System.Collections.Generic;
-using System.Diagnostics;
 using System.IO;
 using System.IO.Compression;
 using System.Linq;
 using System.Text.RegularExpressions;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cli.Shared;
 using ScoutFs.Platform.Permissions;
 
 namespace ScoutFs.Cli.Support;
@@ -46,21 +44,6 @@ internal sealed partial class SupportBundle : IDisposable
         if (reader.BaseStream is { CanSeek: true, Length: > MaxFileBytes } large)
             large.Position = large.Length - MaxFileBytes;
         return await reader.ReadToEndAsync(cancellationToken);
-    }
-
-    /// <summary>Runs a program, and returns its output, its errors and its exit code.</summary>
-    public static async Task<string> RunAsync(string[] command, CancellationToken cancellationToken)
-    {
-        var start = CliSearchPath.StartOf(command);
-        start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
-        using var process = Process.Start(start)!;
-        process.StandardInput.Close();
-        await using var kill = cancellationToken.Register(process.Kill);
-        string[] texts = await Task.WhenAll(
-            process.StandardOutput.ReadToEndAsync(CancellationToken.None),
-            process.StandardError.ReadToEndAsync(CancellationToken.None));
-        await process.WaitForExitAsync(cancellationToken);
-        return string.Concat(texts) + (process.ExitCode == 0 ? "" : $"exit code {process.ExitCode}\n");
     }
 
     /// <summary>Adds a part, without secrets.</summary>

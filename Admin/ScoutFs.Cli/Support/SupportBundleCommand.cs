@@ -46,7 +46,7 @@ internal static class SupportBundleCommand
         ];
 
     /// <summary>Creates the command.</summary>
-    public static Command Create()
+    public static Command Create(CliRunner run)
     {
         var file = new Argument<string>("FILE") { Description = "ZIP file to create; it must not exist." };
         var dry = new Option<bool>("--dry-run") { Description = "List the parts, and write nothing." };
@@ -78,7 +78,7 @@ internal static class SupportBundleCommand
             var nodes = await NodeSearch.OfRunningAsync(cancellationToken);
             using var bundle = new SupportBundle();
             string configuration = Path.GetFullPath(parse.GetValue(config) ?? StateDirectory.ConfigurationFile);
-            var parts = ListParts(nodes, configuration, bundle.Errors, console.Time).ToList();
+            var parts = ListParts(run, nodes, configuration, bundle.Errors, console.Time).ToList();
             foreach (var (name, read) in parts)
             {
                 if (!parse.GetValue(json))
@@ -103,7 +103,7 @@ internal static class SupportBundleCommand
             .WriteTo(writer);
 
     private static IEnumerable<(string Name, Func<CancellationToken, Task<string>> Read)> ListParts(
-        IEnumerable<FoundNode> nodes, string configuration, List<string> errors, TimeProvider time)
+        CliRunner run, IEnumerable<FoundNode> nodes, string configuration, List<string> errors, TimeProvider time)
     {
         yield return ("versions.txt", async token => $"{await Own("--version")(token)}{Environment.MachineName}\n"
             + $"{RuntimeInformation.OSDescription}\n{RuntimeInformation.FrameworkDescription}\n{time.GetUtcNow():u}\n");
@@ -116,7 +116,7 @@ internal static class SupportBundleCommand
         }
 
         foreach (var (name, command) in Tools)
-            yield return ($"{name}.txt", token => SupportBundle.RunAsync(command, token));
+            yield return ($"{name}.txt", token => CliPrograms.RunAsync(command, token));
         string archiver = Path.Join(Path.GetDirectoryName(configuration), "archiver.json");
         foreach (string path in (string[])[configuration, archiver])
             yield return ($"configuration/{Path.GetFileName(path)}", token => SupportBundle.ReadAsync(path, token));
@@ -127,7 +127,7 @@ internal static class SupportBundleCommand
         {
             using var output = new MemoryStream();
             await using var error = new StringWriter();
-            _ = await Program.RunAsync(words, new CliConsole(output, error, false, false, time), token);
+            _ = await run(words, new CliConsole(output, error, false, false, time), token);
             return Encoding.UTF8.GetString(output.ToArray()) is { Length: > 0 } text
                 ? text
                 : throw new IOException(error.ToString().Trim());

@@ -4,7 +4,6 @@ using System.Linq;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
-using ScoutFs.Archiver.Primitives;
 
 namespace ScoutFs.Archiver.Age;
 
@@ -47,7 +46,8 @@ internal static partial class AgeHeader
     public static ChunkCipher Write(byte[] recipient, string name, Span<byte> header)
     {
         var ephemeral = AgeIdentity.New();
-        byte[] fileKey = UniqueIds.NewSecret(FileKeyBytes), wrapped = new byte[FileKeyBytes + ChunkCipher.TagBytes];
+        byte[] fileKey = RandomNumberGenerator.GetBytes(FileKeyBytes);
+        byte[] wrapped = new byte[FileKeyBytes + ChunkCipher.TagBytes];
         using var wrapper = WrapperOf(ephemeral.TryAgree(recipient)!, ephemeral.PublicKey, recipient);
         _ = wrapper.Encrypt(0, isLast: false, fileKey, wrapped);
         byte[] nonce = NonceOf(fileKey, name);

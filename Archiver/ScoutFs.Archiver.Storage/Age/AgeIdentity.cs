@@ -3,7 +3,6 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Security.Cryptography;
 using Org.BouncyCastle.Math.EC.Rfc7748;
-using ScoutFs.Archiver.Primitives;
 
 namespace ScoutFs.Archiver.Age;
 
@@ -29,14 +28,14 @@ internal sealed class AgeIdentity
     /// <summary>The key to encrypt to.</summary>
     public byte[] PublicKey { get; } = new byte[KeyBytes];
 
-    /// <summary>The same as text.</summary>
+    /// <summary>The public key as text.</summary>
     public string Recipient => Bech32.Encode(RecipientPrefix, PublicKey);
 
     /// <summary>Names the key in messages.</summary>
     public string Id => IdOf(PublicKey);
 
     /// <summary>Generates a key.</summary>
-    public static AgeIdentity New() => new(UniqueIds.NewSecret(KeyBytes));
+    public static AgeIdentity New() => new(RandomNumberGenerator.GetBytes(KeyBytes));
 
     /// <summary>A name from which the key cannot be derived.</summary>
     public static string IdOf(byte[] publicKey) => Convert.ToHexStringLower(SHA256.HashData(publicKey))[..16];

@@ -33,7 +33,7 @@ internal sealed class ClockLog(IReadOnlyList<ClockLog.Entry> entries)
     public static Task<ClockLog> ReadAsync(IObjectStore store, ulong fsid, CancellationToken cancellationToken) =>
         ReadAsync(store, ArchiveKeys.Clock(fsid), cancellationToken);
 
-    /// <summary>The same for the log at a key.</summary>
+    /// <summary>Reads the log at a key.</summary>
     public static async Task<ClockLog> ReadAsync(IObjectStore store, string key, CancellationToken cancellationToken)
     {
         string text = await store.ReadTextAsync(key, cancellationToken) ?? "";

@@ -35,7 +35,7 @@ internal static class ContainerKey
         $"{Containers(fsid)}{time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}.{UniqueIds.New():n}.0"
         + TarEnding;
 
-    /// <summary>The same for a merged container.</summary>
+    /// <summary>A new key for a merged container.</summary>
     public static string NewMerged(ulong fsid, DateTimeOffset time) =>
         New(fsid, time)[..^(TarEnding.Length + 2)] + MergedSuffix + "0" + TarEnding;
 

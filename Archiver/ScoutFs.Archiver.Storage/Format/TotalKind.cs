@@ -34,9 +34,9 @@ internal enum TotalKind
     /// <summary>The online files that a rule places in some stores.</summary>
     PlacedOnline = 7022,
 
-    /// <summary>The same of the partly recalled files.</summary>
+    /// <summary>The partly recalled files that a rule places in some stores.</summary>
     PlacedPartial = 7023,
 
-    /// <summary>The same of the released files.</summary>
+    /// <summary>The released files that a rule places in some stores.</summary>
     PlacedReleased = 7024,
 }

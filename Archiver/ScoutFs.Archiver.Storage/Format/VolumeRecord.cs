@@ -67,7 +67,7 @@ internal sealed record VolumeRecord
             await store.WriteDurablyAsync(key, "Its files are in copies of this volume.\n", cancellationToken);
     }
 
-    /// <summary>The same, unless the store has that record already.</summary>
+    /// <summary>Records an heir, unless the store has that record already.</summary>
     public static async Task EnsureHeirAsync(
         IObjectStore store, ulong fsid, ulong heir, CancellationToken cancellationToken)
     {

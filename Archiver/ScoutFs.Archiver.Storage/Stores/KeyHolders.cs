@@ -36,24 +36,13 @@ internal sealed class KeyHolders(IObjectStore store, Func<CancellationToken, Val
     ];
 
     /// <summary>Reads and checks all of them.</summary>
-    public async Task<List<Holder>> ListAsync(CancellationToken cancellationToken)
-    {
-        var key = await storeKey(cancellationToken);
-        var holders = new List<Holder>();
-        foreach (string name in await ListNamesAsync(cancellationToken))
-        {
-            string? record = await store.TryDecryptTextAsync(RecordOf(name), key, cancellationToken);
-            holders.Add(record?.Split('\n') is [var recipient, var hashes, var proof, ""]
-                ? new Holder(name, recipient, proof == Proven, hashes == await HashAsync(name, cancellationToken))
-                : new Holder(name, null, false, false));
-        }
-
-        return holders;
-    }
+    public Task<List<Holder>> ListAsync(CancellationToken cancellationToken) =>
+        ListUntilAsync(static _ => false, cancellationToken);
 
     /// <inheritdoc cref="StoreCalls.FindRecoveryFaultAsync"/>
     public async Task<string?> FindFaultAsync(CancellationToken cancellationToken) =>
-        await ListAsync(cancellationToken) is var holders && holders.Exists(holder => holder.Counts) ? null
+        await ListUntilAsync(holder => holder.Counts, cancellationToken) is var holders
+            && holders.Exists(holder => holder.Counts) ? null
         : (holders.Find(holder => !holder.IsIntact) is { } damaged
             ? $"Its objects for the key \"{damaged.Name}\" are damaged."
             : "No recovery key has been proven to open it.")
@@ -139,6 +128,23 @@ internal sealed class KeyHolders(IObjectStore store, Func<CancellationToken, Val
 
     private StoreException NotStored(string name) =>
         new($"{store.Name} does not return the objects of the key \"{name}\" as they were written. Check the store.");
+
+    private async Task<List<Holder>> ListUntilAsync(Func<Holder, bool> isLast, CancellationToken cancellationToken)
+    {
+        var key = await storeKey(cancellationToken);
+        var holders = new List<Holder>();
+        foreach (string name in await ListNamesAsync(cancellationToken))
+        {
+            string? record = await store.TryDecryptTextAsync(RecordOf(name), key, cancellationToken);
+            holders.Add(record?.Split('\n') is [var recipient, var hashes, var proof, ""]
+                ? new Holder(name, recipient, proof == Proven, hashes == await HashAsync(name, cancellationToken))
+                : new Holder(name, null, false, false));
+            if (isLast(holders[^1]))
+                break;
+        }
+
+        return holders;
+    }
 
     private async Task<List<AgeIdentity>> UnwrapAsync(string name, AgeIdentity secret, CancellationToken end)
     {

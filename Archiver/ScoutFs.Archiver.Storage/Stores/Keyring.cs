@@ -18,7 +18,7 @@ internal sealed class Keyring(IObjectStore store, string keyFile, SecretFiles fi
     /// <summary>The comment in a file with a store's key.</summary>
     public const string Title = "Key of a scoutfs-archiver store";
 
-    /// <summary>The same for the key of a holder.</summary>
+    /// <summary>The comment in a file with a holder's key.</summary>
     public const string HolderTitle = "Recovery or operator key for scoutfs-archiver";
 
     private const string RecoveryHolder = "recovery";
@@ -75,7 +75,7 @@ internal sealed class Keyring(IObjectStore store, string keyFile, SecretFiles fi
         return key;
     }
 
-    /// <summary>The same, but there must be an archive.</summary>
+    /// <summary>The store's key. There must be an archive.</summary>
     public async ValueTask<AgeIdentity> RequireAsync(CancellationToken cancellationToken) =>
         await FindAsync(cancellationToken) ?? throw new StoreException(NoArchive);
 

@@ -58,7 +58,7 @@ internal static class StoreCalls
         this IObjectStore store, string key, string text, CancellationToken cancellationToken) =>
         store.WriteAsync(key, text.Length, [Encoding.UTF8.GetBytes(text)], mayReplace: true, cancellationToken);
 
-    /// <summary>The same for JSON.</summary>
+    /// <summary>Writes an object as JSON. It is durable after the next flush.</summary>
     public static Task WriteJsonAsync<T>(
         this IObjectStore store, string key, T value, JsonTypeInfo<T> type, CancellationToken cancellationToken) =>
         store.WriteTextAsync(key, JsonSerializer.Serialize(value, type), cancellationToken);

@@ -28,7 +28,7 @@ internal sealed record StoreMark
     /// <summary>The format in the mark of a tape store's cache, which would look like a store without data.</summary>
     public const int TapeFormat = 1001;
 
-    /// <summary>The same for a cache whose records may be in sorted runs.</summary>
+    /// <summary>The format in the mark of a tape cache whose records may be in sorted runs.</summary>
     public const int PackedTapeFormat = 1002;
 
     /// <summary>The format of new archives. This program also reads and writes all earlier ones.</summary>
@@ -118,7 +118,7 @@ internal sealed record StoreMark
         }
     }
 
-    /// <summary>The same; null if there is no archive.</summary>
+    /// <summary>Reads the mark, even the plain one of an encrypted store; null if there is no archive.</summary>
     public static Task<StoreMark?> FindAsync(IObjectStore store, CancellationToken cancellationToken) =>
         Attempt.UnlessMissingAsync(() => ReadAsync(store, cancellationToken));
 

@@ -1,4 +1,3 @@
-
 namespace ScoutFs.Archiver.Stores;
 
 /// <summary>What was asked of a store.</summary>

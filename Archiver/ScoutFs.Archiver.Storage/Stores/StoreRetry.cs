@@ -22,7 +22,7 @@ internal static class StoreRetry
         }
     }
 
-    /// <summary>The same for work without a result.</summary>
+    /// <summary>Repeats work without a result once, unless the object is missing or cold.</summary>
     public static Task OnceAsync(Func<Task> work) => OnceAsync(async () =>
     {
         await work();

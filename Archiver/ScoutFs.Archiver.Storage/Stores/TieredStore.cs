@@ -101,8 +101,9 @@ internal sealed class TieredStore(ITieredStore blobs, BlobTier tier, TimeProvide
     {
         try
         {
-            return await RunBatchAsync(Rehydrated, ExpireAsync, cancellationToken)
-                || await RunBatchAsync(Moving, MoveAsync, cancellationToken);
+            // Moves come first, because each rehydrated copy costs a request in every pass.
+            return await RunBatchAsync(Moving, MoveAsync, cancellationToken)
+                || await RunBatchAsync(Rehydrated, ExpireAsync, cancellationToken);
         }
         catch (StoreException exception)
         {

@@ -117,7 +117,7 @@ internal sealed class TapeMover(
             {
                 using var medium = open();
                 var cache = new TapeCache(medium, time);
-                var lease = new MoverLease(cache, process, time);
+                var lease = new TapeMoverLease(cache, process, time);
                 await AwaitLeaseAsync(cache, lease, isService, end);
                 string? id = needsMark ? await cache.RequireStoreIdAsync(end) : await cache.FindStoreIdAsync(end);
                 var writesAfter = isService ? TimeSpan.Zero : needsMark ? LongCommand : Timeout.InfiniteTimeSpan;
@@ -132,7 +132,7 @@ internal sealed class TapeMover(
         }
     }
 
-    private LibraryAccess MakeAccess(IObjectStore medium, string? id, MoverLease lease)
+    private LibraryAccess MakeAccess(IObjectStore medium, string? id, TapeMoverLease lease)
     {
         string settings = string.Join('\n', [name, medium.Name, .. tape.Drives]);
         var key = ReservationKey.Of(id, settings, BitConverter.ToUInt64(UniqueIds.New().ToByteArray()));
@@ -144,7 +144,7 @@ internal sealed class TapeMover(
     }
 
     // Meanwhile a service writes with the drives that the mover lends it.
-    private async Task AwaitLeaseAsync(TapeCache cache, MoverLease lease, bool isService, CancellationToken end)
+    private async Task AwaitLeaseAsync(TapeCache cache, TapeMoverLease lease, bool isService, CancellationToken end)
     {
         List<Func<CancellationToken, Task>> tasks = [token => lease.WaitUntilFreeAsync(host => _holder = host, token)];
         if (isService && tape.Drives.Count > 1 && await cache.FindStoreIdAsync(end) is { } id)
@@ -158,7 +158,12 @@ internal sealed class TapeMover(
         time.CreateTimer(_ => report.Warn(message), null, delay, Timeout.InfiniteTimeSpan);
 
     private async Task ServeAsync(
-        IObjectStore medium, string? id, MoverLease lease, TimeSpan writesAfter, string? ownJob, CancellationToken end)
+        IObjectStore medium,
+        string? id,
+        TapeMoverLease lease,
+        TimeSpan writesAfter,
+        string? ownJob,
+        CancellationToken end)
     {
         var mounts = report.Counter("tape_mounts", "Cartridges loaded by the changer.");
         var cache = new TapeCache(medium, time, lease.Require);

@@ -98,7 +98,7 @@ internal sealed class PlaceIndex(IObjectStore medium, bool isOfMover = false)
         return null;
     }
 
-    /// <summary>The same for the key of a versioned object.</summary>
+    /// <summary>The newest record of a versioned object's key; null if no run has one.</summary>
     public async Task<PackedKey?> FindKeyAsync(PlaceManifest manifest, string key, CancellationToken end) =>
         await FindAsync(manifest, key, end) is var (value, run) ? PackedKey.Parse(value, run) : null;
 

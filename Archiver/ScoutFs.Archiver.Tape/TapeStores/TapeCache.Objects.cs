@@ -36,7 +36,7 @@ internal sealed partial class TapeCache
     public async Task<BundleEntry?> FindAsync(string key, CancellationToken end) =>
         (await ResolveAsync(key, end)).Current;
 
-    /// <summary>The same for only the pointer that is a file.</summary>
+    /// <summary>The version that the pointer file of a key names, whatever the sorted runs have.</summary>
     public async Task<BundleEntry?> FindLooseAsync(string key, CancellationToken end) =>
         BundleEntry.TryParse(await medium.ReadTextAsync(TapeKeys.Pointers + key, end) ?? "") is { } entry
         && entry.Key == key ? entry : null;

@@ -36,7 +36,7 @@ internal sealed partial class TapeCache(IObjectStore medium, TimeProvider time, 
             end);
     }
 
-    /// <summary>The same for JSON.</summary>
+    /// <summary>Writes a record as JSON, even if the cache is full.</summary>
     public Task WriteAsync<T>(string key, T value, JsonTypeInfo<T> type, CancellationToken end) =>
         WriteAsync(key, JsonSerializer.Serialize(value, type), end);
 
@@ -66,7 +66,7 @@ internal sealed partial class TapeCache(IObjectStore medium, TimeProvider time, 
                 + "further store with \"tape\" and an empty cache."),
         };
 
-    /// <summary>The same, but it must have one.</summary>
+    /// <summary>The ID in the store's labels. The store must have a mark.</summary>
     public async Task<string> RequireStoreIdAsync(CancellationToken end) => await FindStoreIdAsync(end)
         ?? throw new StoreException(
             $"There is no archive in {medium.Name}. Mount its disk. For a new store, run \"scoutfs-archiver init\"; "

@@ -86,7 +86,7 @@ internal static class TapeKeys
         $"{time.ToUnixTimeMilliseconds():x12}{UniqueIds.New():n}"[..(VersionDigits - NoDirectory.Length)]
         + $"{directory & 0xffffff:x6}";
 
-    /// <summary>The same for all objects from one directory.</summary>
+    /// <summary>The end of a version, which all objects from one directory share.</summary>
     public static string DirectoryOf(BundleEntry entry) => entry.Version[^NoDirectory.Length..];
 
     /// <summary>The version of a catalogue part, whose key determines its contents.</summary>

@@ -94,7 +94,7 @@ internal sealed class DerivedXattrs
         return changes;
     }
 
-    /// <summary>The same for changes that were planned before.</summary>
+    /// <summary>Makes changes that were planned before.</summary>
     public static async Task ApplyAsync(
         IArchiveVolume volume,
         IReadOnlyList<XattrChange> changes,

@@ -22,7 +22,7 @@ internal sealed record Quota(TotalKind Kind, ulong Id, ulong LimitBytes)
         Limit = LimitBytes,
     };
 
-    /// <summary>The same rule with precedence over all others.</summary>
+    /// <summary>Its rule with precedence over all others.</summary>
     public QuotaRule BlockingRule => Rule with { Priority = byte.MaxValue };
 
     private QuotaSource Source => Kind switch

@@ -33,8 +33,8 @@ internal static class CatalogueProof
                 : null;
     }
 
-    /// <summary>The same, but a lost head stands for one batch more than the parts have, because later ones may have
-    /// been lost with it, unless another store has the head of these parts.</summary>
+    /// <summary>The number of the last batch. A lost head stands for one batch more than the parts have, because later
+    /// ones may have been lost with it, unless another store has the head of these parts.</summary>
     public static async Task<ulong> ReadHeadAsync(ArchiveView store, ulong fsid, CancellationToken cancellationToken)
     {
         if (await FindHeadAsync(store, fsid, cancellationToken) is { } head)
@@ -63,7 +63,7 @@ internal static class CatalogueProof
         store.WriteTextAsync(
             ArchiveKeys.ReceiptOf(part), string.Concat(replaced.Select(key => key + "\n")), cancellationToken);
 
-    /// <summary>The same, but withdraws the receipt if another process has merged the part meanwhile.</summary>
+    /// <summary>Writes a receipt, and withdraws it if another process has merged the part meanwhile.</summary>
     public static async Task AddReceiptAsync(
         ArchiveView store, string part, IEnumerable<string> replaced, CancellationToken cancellationToken)
     {

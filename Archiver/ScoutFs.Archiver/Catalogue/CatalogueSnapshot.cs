@@ -43,7 +43,7 @@ internal sealed class CatalogueSnapshot : IAsyncDisposable
     public static Task<CatalogueSnapshot> TakeAsync(ArchiveView store, ulong fsid, CancellationToken cancellation) =>
         TakeAsync(store, fsid, KeyRanges.Inodes, cancellation);
 
-    /// <summary>The same for some keys.</summary>
+    /// <summary>Downloads the records of some keys.</summary>
     public static async Task<CatalogueSnapshot> TakeAsync(
         ArchiveView store, ulong fsid, KeyRanges wanted, CancellationToken cancellationToken)
     {
@@ -63,7 +63,7 @@ internal sealed class CatalogueSnapshot : IAsyncDisposable
     /// <summary>Lists the parts again, and downloads the selected keys. No read may be in progress.</summary>
     public Task RefreshAsync(CancellationToken cancellationToken) => RefreshAsync(_wanted, cancellationToken);
 
-    /// <summary>The same, and selects other keys.</summary>
+    /// <summary>Lists the parts again, and selects and downloads other keys.</summary>
     public async Task RefreshAsync(KeyRanges wanted, CancellationToken cancellationToken) =>
         (Parts, Missing) = await CatalogueReader.UsePartsAsync(
             _store,
@@ -191,8 +191,8 @@ internal sealed class CatalogueSnapshot : IAsyncDisposable
         return ends;
     }
 
-    /// <summary>The same for work on file data. A catalogue that is too small for many ranges is read, and divided by
-    /// the bytes of its copies too. This changes the selection.</summary>
+    /// <summary>Divides the inode numbers into ranges for work on file data. A catalogue that is too small for many
+    /// ranges is read, and divided by the bytes of its copies too. This changes the selection.</summary>
     public async Task<IReadOnlyList<ulong>> SliceCopiesAsync(ulong first, CancellationToken cancellationToken)
     {
         // A slice must pay for its assignment, and keep the concurrent reads of one process busy.

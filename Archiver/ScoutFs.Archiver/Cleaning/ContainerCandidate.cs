@@ -17,7 +17,7 @@ internal sealed record ContainerCandidate(StoredContainer Stored, string Key, IR
     /// <summary>The values of <see cref="Placement.Stores"/> in their records; "*" stands for all stores.</summary>
     public SortedSet<string> Stores { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The same members in their order.</summary>
+    /// <summary>The live members in their order.</summary>
     public IEnumerable<MemberRecord> LiveMembers => Members.Where(Live.Contains);
 
     /// <summary>More than half of its space is dead.</summary>

@@ -102,7 +102,7 @@ internal sealed class ArchiverCommand(ArchiverHost host, string name, string des
         return this;
     }
 
-    /// <summary>The same for an action that needs no volume. Its failures are recorded for <c>status</c>.</summary>
+    /// <summary>Sets an action that needs no volume. Its failures are recorded for <c>status</c>.</summary>
     public Command WithStores(Func<TrackedStores, ParseResult, CancellationToken, Task<int>> run) =>
         WithAction((parse, end) =>
         {
@@ -110,8 +110,8 @@ internal sealed class ArchiverCommand(ArchiverHost host, string name, string des
             return stores.TrackAsync(parse.GetValue<string?>(Config), Words, () => run(stores, parse, end));
         });
 
-    /// <summary>The same for an action on the configured volume, or that of an operand, and the archive. Its failures
-    /// are recorded for <c>status</c>.</summary>
+    /// <summary>Sets an action on the configured volume, or that of an operand, and the archive. Its failures are
+    /// recorded for <c>status</c>.</summary>
     public Command WithSession(
         Func<ArchiverSession, ParseResult, CancellationToken, Task<int>> run, Argument<string>? volume = null) =>
         WithAction(async (parse, end) =>

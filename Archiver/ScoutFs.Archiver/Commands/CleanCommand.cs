@@ -96,11 +96,8 @@ internal static class CleanCommand
             };
             await ProgressLine.RunAsync(() => $"Finishing. {phase}", _ => merger.ContinueAsync(cancellationToken));
             isComplete = await session.ReplicateAsync(number, cancellationToken) && !cleaner.Damage.Any();
-            var notices = session.Stores.All.Select(store => store.Notice).OfType<string>();
-            string[] printed = [.. notices];
             await ProgressLine.RunAsync(() => "Finishing.", _ => cleaner.FinishAsync(number, cancellationToken));
-            foreach (string notice in notices.Except(printed))
-                await Console.Error.WriteLineAsync(NameText.Escape(notice));
+            session.ReportNotices();
         }
 
         return isComplete && !result.KeepsSurplus ? ExitCodes.Success : ExitCodes.Failed;

@@ -51,7 +51,7 @@ internal static class RuleText
             + string.Join(", ", effects.OfType<string>());
     }
 
-    /// <summary>The same for <c>--json</c>.</summary>
+    /// <summary>The conditions and effects of a rule or policy, for <c>--json</c>.</summary>
     public static JsonObject ToJson(DirectoryPolicy rule, OwnerNames owners) => new()
     {
         ["name"] = rule.Name,

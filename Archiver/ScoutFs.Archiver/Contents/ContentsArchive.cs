@@ -42,12 +42,12 @@ internal sealed class ContentsArchive(IArchiveVolume volume, ArchiveView store, 
     /// <summary>The store that it works on.</summary>
     public ArchiveView Store => store;
 
-    /// <summary>The same archive in another of its stores.</summary>
+    /// <summary>This archive in another of its stores.</summary>
     public ContentsArchive ForStore(ArchiveView store, bool? readsBack = null) =>
         new(volume, store, readsBack ?? ReadsBack) { Time = Time };
 
-    /// <summary>The same archive for one round of checks, in which each container is read once. It must not be kept:
-    /// it does not see later damage.</summary>
+    /// <summary>This archive for one round of checks, in which each container is read once. It must not be kept: it
+    /// does not see later damage.</summary>
     public ContentsArchive ForOneRound() => new(volume, store, readsBack) { Time = Time, CachesChecks = true };
 
     /// <summary>Copies a file, all of which must be online.</summary>

@@ -40,7 +40,7 @@ internal sealed class PathHistory
         CatalogueScan catalogue, IReadOnlyList<string> names, NameRules rules, CancellationToken cancellationToken) =>
         FindAsync(catalogue, InodeState.RootIno, names, rules, cancellationToken);
 
-    /// <summary>The same for a path from a directory, whatever names that directory had.</summary>
+    /// <summary>Searches for a path from a directory, whatever names that directory had.</summary>
     public static async Task<PathHistory> FindAsync(
         CatalogueScan catalogue,
         ulong top,

@@ -49,7 +49,7 @@ internal sealed class TreeWalk(
         await FinishAsync(offline, cancellationToken);
     }
 
-    /// <summary>The same for an inode that is already known.</summary>
+    /// <summary>Processes an inode that is already known, and what is below it.</summary>
     public async Task RunAsync(NamedFile top, bool isDirectory, CancellationToken cancellationToken)
     {
         using var offline = new StoreOrder();
@@ -57,7 +57,7 @@ internal sealed class TreeWalk(
         await FinishAsync(offline, cancellationToken);
     }
 
-    /// <summary>The same for exactly these inodes: directories are not entered.</summary>
+    /// <summary>Processes exactly these inodes: directories are not entered.</summary>
     public async Task RunAsync(IEnumerable<NamedFile> inodes, CancellationToken cancellationToken)
     {
         using var offline = new StoreOrder();

@@ -40,7 +40,7 @@ internal sealed record UserScope(
             name is "system.posix_acl_access" or "system.posix_acl_default" or "security.NTACL";
     }
 
-    /// <summary>The same with the names that a mount has shown as they are stored.</summary>
+    /// <summary>This scope with the names that a mount has shown as they are stored.</summary>
     public UserScope ToStored(NameRules rules)
     {
         return this with { Sources = [.. Sources.Select(Convert)], Target = Target is null ? null : Convert(Target) };

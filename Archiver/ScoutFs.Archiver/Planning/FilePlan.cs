@@ -35,7 +35,7 @@ internal sealed record FilePlan(FileStep Step, string Reason)
         "It is marked as damaged: its data may be wrong. Run \"scoutfs-archiver compare\", and if it stays marked, "
         + "restore it or run \"scoutfs accept\".");
 
-    /// <summary>The same with the reason for this file.</summary>
+    /// <summary><see cref="ForDamaged"/> with the reason for this file.</summary>
     public static FilePlan ForMarked(InodeDescription file) =>
         file.IsCorrupt ? ForDamaged with { Reason = DataComparer.CorruptReason } : ForDamaged;
 

@@ -38,7 +38,7 @@ internal static class Placements
             [.. paths.Select(path => policy.Rules.Where(hasSetting).Deciding(path, file, names).ToList())];
     }
 
-    /// <summary>The same. A file keeps its recorded one while a rule or one of its paths is unknown.</summary>
+    /// <summary>A file's placement. It keeps its recorded one while a rule or one of its paths is unknown.</summary>
     public static Placement? Of(VolumePolicy policy, InodeDescription file, Ancestors above, NameRules names)
     {
         if (policy is { Fault: null, HasPlacingRules: false })

@@ -41,7 +41,7 @@ internal sealed class FolderReader(string program, FolderOrders.Place first)
     /// <summary>The number of its files, and their bytes, up to the furthest one that it has waited for.</summary>
     public (long Count, ulong Bytes) Used { get; private set; }
 
-    /// <summary>The same with those that are read ahead.</summary>
+    /// <summary><see cref="Used"/> plus the files that are read ahead.</summary>
     public (long Count, ulong Bytes) Planned { get; private set; }
 
     /// <summary>Interlocked: the jobs that are queued or running for it.</summary>
@@ -50,7 +50,7 @@ internal sealed class FolderReader(string program, FolderOrders.Place first)
     /// <summary>Whether a job is queued or running for it. Thread-safe.</summary>
     public bool IsBusy => Volatile.Read(ref _pendingCount) > 0;
 
-    /// <summary>The same program at one of its files, without any plan.</summary>
+    /// <summary>This program at one of its files, without any plan.</summary>
     public FolderReader RestartAt(FolderOrders.Place place) => new(program, place)
     {
         Frontier = Frontier is null ? null : place,

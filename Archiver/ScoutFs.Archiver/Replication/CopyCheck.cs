@@ -65,7 +65,7 @@ internal sealed class CopyCheck
         return check;
     }
 
-    /// <summary>The same check without what it has read: within a round each container is read only once.</summary>
+    /// <summary>This check without what it has read: within a round each container is read only once.</summary>
     public CopyCheck NewRound() => new(_contents, _limit, _unavailable) { SparesCold = SparesCold };
 
     /// <summary>A new round that <see cref="SparesCold"/>.</summary>

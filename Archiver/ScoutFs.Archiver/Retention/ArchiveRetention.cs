@@ -61,7 +61,7 @@ internal sealed record ArchiveRetention(int Generation, TimeSpan Period)
                 : GreatestOf([stored, new(Math.Max(1, stored.Generation), settings.Keep)])!;
     }
 
-    /// <summary>The same, and records it wherever it is missing.</summary>
+    /// <summary>Finds the retention that applies, and records it wherever it is missing.</summary>
     public static async Task<ArchiveRetention> ApplyAsync(
         IArchiveVolume? volume, ArchiveView store, CleanSettings settings, CancellationToken cancellationToken)
     {

@@ -106,7 +106,7 @@ internal sealed class RuleRetention(
     /// <summary>Moves a limit back to the start of the longest period.</summary>
     public RetentionLimit Extend(RetentionLimit limit) => EarlierOf(limit, LimitOf(_longest));
 
-    /// <summary>The same for the rules in the history of another volume.</summary>
+    /// <summary>Moves a limit back for the rules in the history of another volume.</summary>
     public async Task<RetentionLimit> ExtendAsync(RetentionLimit limit, ulong number, CancellationToken end)
     {
         var (recorded, isComplete) = await ListRecordedAsync(number, end);

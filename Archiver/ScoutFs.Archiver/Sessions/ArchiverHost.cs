@@ -65,7 +65,7 @@ internal class ArchiverHost
     /// <summary>Connects to a store, with its tapes and its encryption.</summary>
     public IObjectStore OpenStore(StoreSettings settings) => OpenStore(settings, null);
 
-    /// <summary>The same, with a watchdog that also sees the requests for its keys.</summary>
+    /// <summary>Connects to a store, with a watchdog that also sees the requests for its keys.</summary>
     public IObjectStore OpenStore(StoreSettings settings, StoreWatchdog? watchdog)
     {
         var store = settings.Tape is { } tape
@@ -92,7 +92,7 @@ internal class ArchiverHost
         string mountPoint, string archiveId, CancellationToken cancellationToken) =>
         await ClientVolume.OpenAsync(mountPoint, archiveId, cancellationToken);
 
-    /// <summary>The same for the volume of a configuration.</summary>
+    /// <summary>Connects to the daemon of the configured volume.</summary>
     public async Task<IArchiveVolume> OpenVolumeAsync(
         ArchiverSettings settings, string archiveId, CancellationToken cancellationToken)
     {

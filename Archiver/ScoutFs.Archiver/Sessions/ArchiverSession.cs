@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Threading;
@@ -22,6 +23,7 @@ internal sealed class ArchiverSession(
 {
     private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(10);
 
+    private readonly HashSet<string> _notices = [];
     private readonly CancellationTokenSource _ending = new();
     private Task _journaling = Task.CompletedTask;
 
@@ -90,7 +92,7 @@ internal sealed class ArchiverSession(
     public async Task<ulong> FindNumberAsync(CancellationToken cancellationToken) =>
         (await FindEpochAsync(cancellationToken)).Number;
 
-    /// <summary>The same for a command that writes to the archive or releases files.</summary>
+    /// <summary>Finds the volume's number for a command that writes to the archive or releases files.</summary>
     public async Task<VolumeEpoch> BeginEpochAsync(CancellationToken cancellationToken)
     {
         var epoch = await FindEpochAsync(cancellationToken);
@@ -144,9 +146,15 @@ internal sealed class ArchiverSession(
         var faults = await replicator.SyncAsync(cancellationToken);
         foreach (var (store, fault) in faults)
             Warn(Replicator.Describe(store, fault));
-        foreach (string notice in Stores.All.Select(store => store.Notice).OfType<string>())
-            Warn(notice);
+        ReportNotices();
         return faults.Count == 0 && replicator.LostCount == 0;
+    }
+
+    /// <summary>Reports the notices of the stores, each only once.</summary>
+    public void ReportNotices()
+    {
+        foreach (string notice in Stores.All.Select(store => store.Notice).OfType<string>().Where(_notices.Add))
+            Warn(notice);
     }
 
     /// <summary>Repairs or records the damage that the command has met, and disconnects.</summary>

@@ -23,13 +23,13 @@ internal sealed record ReleaseSettings(
     /// <summary>This many bytes at the start of a file stay online.</summary>
     public ulong KeepFirst { get; init; }
 
-    /// <summary>The same in 4 KiB blocks, rounded up.</summary>
+    /// <summary><see cref="KeepFirst"/> in 4 KiB blocks, rounded up.</summary>
     public ulong KeptBlocks => KeepFirst == 0 ? 0 : ((KeepFirst - 1) / 4096) + 1;
 
     /// <summary>How many stores must have a verified copy.</summary>
     public int Copies { get; init; } = 1;
 
-    /// <summary>The same if it was given as a number, which no rule lowers; 0 for "all".</summary>
+    /// <summary><see cref="Copies"/> if it was given as a number, which no rule lowers; 0 for "all".</summary>
     public int StatedCopies { get; init; }
 
     /// <summary>Names of stores that must be among them.</summary>

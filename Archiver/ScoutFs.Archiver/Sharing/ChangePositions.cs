@@ -133,7 +133,7 @@ internal sealed class ChangePositions
             path is null ? null : NameText.Escape(path),
             isDamaged));
 
-    /// <summary>The same for a failure that another instance has noted.</summary>
+    /// <summary>Takes over a failure that another instance has noted.</summary>
     public void Fail(FailedFile file)
     {
         lock (_mutex)

@@ -62,7 +62,7 @@ internal sealed class ArchiveStore : ArchiveView
     /// <inheritdoc/>
     public override string Name => _store.Name;
 
-    /// <summary>The same store for recalls, which take precedence within the bandwidth limit.</summary>
+    /// <summary>This store for recalls, which take precedence within the bandwidth limit.</summary>
     public ArchiveView ForRecall { get; }
 
     /// <inheritdoc cref="StoreSettings.IsCold"/>

@@ -56,7 +56,7 @@ internal sealed class FailureLedger(StoreSet set)
         return exitCode;
     }
 
-    /// <summary>The same for a command that has ended.</summary>
+    /// <summary>Records the failures of a command that has ended, and clears resolved ones.</summary>
     public async Task SettleAsync(IArchiveVolume volume, string command, bool hasFailed, Exception? thrown)
     {
         // The command's own result matters more, and not every user may write notes.
@@ -73,7 +73,8 @@ internal sealed class FailureLedger(StoreSet set)
             end);
     }
 
-    /// <summary>The same at intervals for a named service, which retries: only recurring failures count.</summary>
+    /// <summary>Reviews the failures of a named service at intervals. It retries, so only recurring ones count.
+    /// </summary>
     public async Task ReviewAsync(IArchiveVolume volume, string name, CancellationToken end)
     {
         string owner = $"{Run} {name}";

@@ -129,6 +129,19 @@ internal sealed class ArchiveCheck(
         await RecordOutcomeAsync(Totals, cancellationToken);
     }
 
+    /// <summary>Checks that a recovery key opens each available store, if it is encrypted.</summary>
+    public static async Task<List<string>> FindRecoveryFaultsAsync(StoreSet stores, CancellationToken cancellationToken)
+    {
+        var faults = new List<string>();
+        foreach (var one in stores.All.Where(one => one.Fault is null))
+        {
+            if (await one.FindRecoveryFaultAsync(cancellationToken) is { } fault)
+                faults.Add($"Store \"{one.Label.Name}\": {fault}");
+        }
+
+        return faults;
+    }
+
     /// <summary>Prepares for <see cref="CheckRangeAsync"/> or <see cref="CheckFilesAsync"/>.</summary>
     /// <param name="checksParts">Whether to read the whole catalogue in every store.</param>
     /// <param name="cancellationToken">Cancels the call.</param>

@@ -79,8 +79,8 @@ internal interface IArchiveVolume : IDisposable
     Task<IReadOnlyList<InodeDescription>> DescribeAsync(
         IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken);
 
-    /// <summary>The same, much faster. A data_version may name a copy only if <see cref="ReadFilesAsync"/> has returned
-    /// its data, or the file's tag has it already.</summary>
+    /// <summary>Describes inodes, much faster than <see cref="DescribeAsync"/>. A data_version may name a copy only if
+    /// <see cref="ReadFilesAsync"/> has returned its data, or the file's tag has it already.</summary>
     Task<IReadOnlyList<InodeDescription>> PeekAsync(
         IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken);
 

@@ -26,7 +26,7 @@ internal static class QuotaText
     public static QuotaRule Parse(string line) =>
         TryParse(line) ?? throw new VolumeCallException(VolumeFault.Refused, "The line is damaged.");
 
-    /// <summary>The same; null when it is damaged.</summary>
+    /// <summary>The rule of a line; null if it is damaged.</summary>
     public static QuotaRule? TryParse(string line)
     {
         string[] words = line.Split(' ');

@@ -19,7 +19,7 @@ internal static class VolumeQueries
     public static async Task<ulong> GetCommittedSeqAsync(this IArchiveVolume volume, CancellationToken end) =>
         (await volume.GetSpaceAsync(end)).CommittedSeq;
 
-    /// <summary>The same after making the changes of this mount durable.</summary>
+    /// <summary>Makes the changes of this mount durable, and returns the seq up to which changes are durable.</summary>
     public static async Task<ulong> CommitAsync(this IArchiveVolume volume, CancellationToken cancellationToken)
     {
         await volume.SyncAsync(cancellationToken);
@@ -41,7 +41,7 @@ internal static class VolumeQueries
         Func<ulong, Exception, Task>? fail,
         CancellationToken cancellationToken) => QueryEachAsync(volume.DescribeAsync, inos, fail, cancellationToken);
 
-    /// <summary>The same with <see cref="IArchiveVolume.PeekAsync"/>.</summary>
+    /// <summary>Like <see cref="DescribeEachAsync"/>, but with <see cref="IArchiveVolume.PeekAsync"/>.</summary>
     public static Task<IReadOnlyList<InodeDescription>> PeekEachAsync(
         this IArchiveVolume volume,
         IReadOnlyCollection<ulong> inos,

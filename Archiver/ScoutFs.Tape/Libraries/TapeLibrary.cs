@@ -42,7 +42,7 @@ public sealed class TapeLibrary : IDisposable
     /// <summary>A task waits for a drive or a cartridge, so long work should end its turn.</summary>
     public bool IsContended => _queue.HasWaiter(countsRecalls: true);
 
-    /// <summary>The same for a task that is not a recall.</summary>
+    /// <summary>A task that is not a recall waits for a drive or a cartridge.</summary>
     public bool HasOtherWork => _queue.HasWaiter(countsRecalls: false);
 
     /// <summary>Why no drive works; null if one does.</summary>

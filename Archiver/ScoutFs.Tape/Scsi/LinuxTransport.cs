@@ -23,7 +23,8 @@ internal sealed unsafe class LinuxTransport(string path, SafeFileHandle handle, 
     public int MaxTransferBytes => maxTransferBytes;
 
     /// <summary>The sg devices that are drives or changers.</summary>
-    public static IEnumerable<string> List() => ListNames(ClassDirectory).Where(IsTape).Select(name => "/dev/" + name);
+    public static IEnumerable<string> List(string classDirectory = ClassDirectory) =>
+        ListNames(classDirectory).Where(name => IsTape(classDirectory, name)).Select(name => "/dev/" + name);
 
     /// <summary>Opens an sg device, or the one that belongs to a device of st or ch.</summary>
     public static LinuxTransport Open(string path, bool isExclusive)
@@ -128,11 +129,11 @@ internal sealed unsafe class LinuxTransport(string path, SafeFileHandle handle, 
     private static string[] ListNames(string directory) =>
         Directory.Exists(directory) ? [.. Directory.GetDirectories(directory).Select(Path.GetFileName)!] : [];
 
-    private static bool IsTape(string name)
+    private static bool IsTape(string classDirectory, string name)
     {
         try
         {
-            return File.ReadAllText($"{ClassDirectory}/{name}/device/type").Trim() is "1" or "8";
+            return File.ReadAllText($"{classDirectory}/{name}/device/type").Trim() is "1" or "8";
         }
         catch (IOException)
         {

@@ -1,6 +1,7 @@
 using System;
 using System.Linq;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Format;
@@ -16,8 +17,8 @@ internal static class Growth
     /// <summary>Converts the command ResizeDevices, in which a size of 0 is always unchanged.</summary>
     public static AdminMessage RequestOf(WireResize resize, in SuperBlock super) => new(
         AdminKind.Grow,
-        BytesOf(resize.TotalMetaBlocks == 0 ? super.TotalMetaBlocks : resize.TotalMetaBlocks, MetaBytes),
-        BytesOf(resize.TotalDataBlocks, DataBytes));
+        KnownSizes.BytesOf(resize.TotalMetaBlocks == 0 ? super.TotalMetaBlocks : resize.TotalMetaBlocks, MetaBytes),
+        KnownSizes.BytesOf(resize.TotalDataBlocks, DataBytes));
 
     /// <summary>Serves <see cref="AdminKind.Grow"/>.</summary>
     public static async Task<string> RunAsync(Participants all, AdminMessage request)
@@ -55,7 +56,4 @@ internal static class Growth
             return wanted;
         }
     }
-
-    /// <summary>Converts blocks to bytes without overflow.</summary>
-    public static ulong BytesOf(ulong blocks, ulong unit) => Math.Min(blocks, ulong.MaxValue / unit) * unit;
 }

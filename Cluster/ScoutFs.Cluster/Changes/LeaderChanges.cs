@@ -1,7 +1,7 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
@@ -13,7 +13,7 @@ namespace ScoutFs.Cluster.Changes;
 /// <param name="context">Its node; null in standalone mode.</param>
 /// <param name="term">Its term.</param>
 /// <param name="time">Clock.</param>
-internal sealed class LeaderChanges(LeaderHost host, NodeContext? context, ulong term, TimeProvider time)
+internal sealed class LeaderChanges(IRunningLeader host, NodeEnvironment? context, ulong term, TimeProvider time)
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 

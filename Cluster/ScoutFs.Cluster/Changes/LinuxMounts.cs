@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Volume.Format;
@@ -17,7 +17,7 @@ internal static class LinuxMounts
     /// <summary>Returns those of some addresses that have a mount which is not known to be a user-mode node; all of
     /// them if <paramref name="members"/> is null or the quorum blocks cannot be read.</summary>
     public static async Task<ImmutableSortedSet<uint>> FindAsync(
-        NodeContext node,
+        NodeEnvironment node,
         LeaderChannel channel,
         IReadOnlyList<ClusterMember>? members,
         ImmutableSortedSet<uint> addresses,

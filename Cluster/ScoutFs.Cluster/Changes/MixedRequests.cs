@@ -1,7 +1,7 @@
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Volume.Format;
@@ -20,7 +20,7 @@ internal static class MixedRequests
     /// <param name="refusal">The refusal of a user-mode leader; null under a kernel-module leader.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     public static async Task<AdminMessage> AskAsync(
-        NodeContext node, AdminMessage request, AdminMessage? refusal, CancellationToken cancellationToken)
+        NodeEnvironment node, AdminMessage request, AdminMessage? refusal, CancellationToken cancellationToken)
     {
         using var records = node.OpenRecords();
         var (error, snapshot) = await records.ReadAllAsync(skipUnreadable: false, cancellationToken);

@@ -1,7 +1,7 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
@@ -48,7 +48,7 @@ public sealed class NodeChanges
     public Func<string?> FindFreezeObstacle { get; set; } = static () => null;
 
     /// <summary>The node; null in standalone mode.</summary>
-    internal NodeContext? Context { get; init; }
+    internal NodeEnvironment? Context { get; init; }
 
     /// <summary>Returns the slot of the leader.</summary>
     internal Func<QuorumSlot?> FindLeader { get; init; } = static () => null;
@@ -137,7 +137,7 @@ public sealed class NodeChanges
         ? AdminMessage.Done()
         : AdminMessage.Refusal($"It cannot {action}: {FsErrorTable.TextOf(error)}.");
 
-    private static async Task<AdminMessage> ReadSlotsAsync(NodeContext node, uint address) =>
+    private static async Task<AdminMessage> ReadSlotsAsync(NodeEnvironment node, uint address) =>
         address != 0 && node.Network.FindAddressFault(address) is { } fault
             ? AdminMessage.Refusal(fault)
             : ResultOf("read the superblock", await node.RefreshSlotsAsync(CancellationToken.None));

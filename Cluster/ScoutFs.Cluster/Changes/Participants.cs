@@ -4,7 +4,6 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Leader;
-using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
@@ -13,7 +12,7 @@ namespace ScoutFs.Cluster.Changes;
 
 /// <summary>The mounts that a leader records at the start of a change, all of which take part in it.</summary>
 /// <remarks>A refusal is a <see cref="VolumeException"/> that names the node.</remarks>
-internal sealed class Participants(LeaderHost host, TimeProvider time)
+internal sealed class Participants(IRunningLeader host, TimeProvider time)
 {
     /// <summary>How long a mount has to respond.</summary>
     public static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(30);

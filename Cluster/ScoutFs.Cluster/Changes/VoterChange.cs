@@ -4,8 +4,8 @@ using System.Linq;
 using System.Numerics;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Leader;
-using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Volume.Blocks;
@@ -16,7 +16,7 @@ namespace ScoutFs.Cluster.Changes;
 
 /// <summary>Adds, removes or readdresses one quorum slot that no node uses (docs/internals/online-changes.md).
 /// </summary>
-internal sealed class VoterChange(NodeContext context, ulong term, Participants all)
+internal sealed class VoterChange(NodeEnvironment context, ulong term, Participants all)
 {
     // Much longer than a node takes from its read of the slots to its BEGIN event, for which it needs no other node.
     private static readonly TimeSpan BeginTime = TimeSpan.FromSeconds(2);

@@ -1,5 +1,6 @@
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;

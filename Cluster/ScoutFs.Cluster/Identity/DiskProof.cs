@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
@@ -36,7 +36,7 @@ internal sealed class DiskProof : IDisposable
     // A leader sends its first heartbeats before it records its election.
     private static readonly TimeSpan RecordDelay = TimeSpan.FromSeconds(2);
 
-    private readonly NodeContext _context;
+    private readonly NodeEnvironment _context;
     private readonly int? _slot;
     private readonly IBlockDevice _meta;
     private readonly DiskChallenger _challenger;
@@ -56,8 +56,8 @@ internal sealed class DiskProof : IDisposable
     /// <summary>Creates the proof of a node, which can respond to challenges immediately.</summary>
     /// <param name="context">The node.</param>
     /// <param name="slot">Its quorum slot; null: none.</param>
-    /// <param name="report">See <see cref="ClusterNodeOptions.DisksCompared"/>.</param>
-    public DiskProof(NodeContext context, int? slot, Action<bool, string> report)
+    /// <param name="report">See <see cref="Nodes.ClusterNodeOptions.DisksCompared"/>.</param>
+    public DiskProof(NodeEnvironment context, int? slot, Action<bool, string> report)
     {
         _context = context;
         _slot = slot;

@@ -1,5 +1,6 @@
 using System;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Cluster.Identity;

@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Volume.Primitives;
 
@@ -13,7 +13,7 @@ namespace ScoutFs.Cluster.Leases;
 /// <remarks>Create it after the leader has recorded its election, which ends all renewals under earlier leaders.
 /// Thread-safe.</remarks>
 /// <param name="context">The node.</param>
-internal sealed class GrantedLeases(NodeContext context)
+internal sealed class GrantedLeases(NodeEnvironment context)
 {
     private readonly long _electedAt = context.Time.GetTimestamp();
 
@@ -55,7 +55,7 @@ internal sealed class GrantedLeases(NodeContext context)
         long renewedAt;
         lock (_mutex)
             renewedAt = _renewedAt.GetValueOrDefault(rid, _electedAt);
-        while (!HasPassed(renewedAt) && !context.Fencing.HasStopped(rid))
+        while (!HasPassed(renewedAt) && !context.Fencing.HasProcessExited(rid))
         {
             var left = LeaseTiming.ReclaimDelay - context.Time.GetElapsedTime(renewedAt);
             long ticks = Math.Clamp(left.Ticks, TimeSpan.TicksPerMillisecond, LeaseTiming.Renewal.Ticks);

@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.Globalization;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
@@ -17,7 +17,7 @@ namespace ScoutFs.Cluster.Leases;
 /// operation, a lock or the OS, so a suspension cannot deadlock. Thread-safe.</remarks>
 internal sealed class LeaseRenewer : IDisposable
 {
-    private readonly NodeContext _context;
+    private readonly NodeEnvironment _context;
     private readonly Mount _mount;
     private readonly LeaderChannel _channel;
     private readonly TermCheck _check;
@@ -36,7 +36,7 @@ internal sealed class LeaseRenewer : IDisposable
     private TaskCompletionSource _woken = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Creates the renewer, and suspends the mount until its first lease.</summary>
-    public LeaseRenewer(NodeContext context, Mount mount, LeaderChannel channel, TermCheck check)
+    public LeaseRenewer(NodeEnvironment context, Mount mount, LeaderChannel channel, TermCheck check)
     {
         _context = context;
         _mount = mount;

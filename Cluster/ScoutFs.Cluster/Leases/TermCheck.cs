@@ -4,7 +4,7 @@ using System.Linq;
 using System.Numerics;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
@@ -16,9 +16,10 @@ namespace ScoutFs.Cluster.Leases;
 /// challenges (docs/internals/leases.md).</summary>
 /// <remarks>Not thread-safe.</remarks>
 /// <param name="context">The node.</param>
-/// <param name="hasSlot">Whether it has a quorum slot.</param>
-/// <param name="leadership">The node's terms as leader.</param>
-internal sealed class TermCheck(NodeContext context, bool hasSlot, Leadership leadership) : IDisposable
+/// <param name="mayWrite">Whether it has a quorum slot, and may write its block now.</param>
+/// <param name="isConnected">Whether a mount has a session with this node as its leader.</param>
+internal sealed class TermCheck(NodeEnvironment context, Func<bool> mayWrite, Func<ulong, bool> isConnected)
+    : IDisposable
 {
     // A voter that has lost its leader writes its block several times within this time.
     private static readonly TimeSpan RecentWrite = TimeSpan.FromSeconds(1);
@@ -97,10 +98,8 @@ internal sealed class TermCheck(NodeContext context, bool hasSlot, Leadership le
     /// <inheritdoc/>
     public void Dispose() => _records.Dispose();
 
-    // With two slots, the writes of a leader that cannot work would keep the other node from replacing it.
     private async ValueTask<bool> WriteAsync(CancellationToken cancellationToken) =>
-        hasSlot && (context.Witness is null || !context.Storage.HasBeenUnfitFor(context.Timing.Heartbeat))
-        && await context.Pulse.RequestAsync().OrCancelledAsync(cancellationToken) == FsError.None;
+        mayWrite() && await context.Pulse.RequestAsync().OrCancelledAsync(cancellationToken) == FsError.None;
 
     private void Learn(QuorumSnapshot snapshot)
     {
@@ -126,7 +125,7 @@ internal sealed class TermCheck(NodeContext context, bool hasSlot, Leadership le
 
     private bool IsRunningApart(QuorumSlot slot, ulong rid) => rid != context.Rid
         && _writes[slot.Nr].At is { } at && context.Time.GetElapsedTime(at) < RecentWrite
-        && leadership.Term?.Sessions?.IsConnected(rid) != true;
+        && !isConnected(rid);
 
     private static ulong RidOf(in QuorumBlock block) => QuorumSnapshot.Event(block, QuorumEventKind.Begin).Rid;
 }

@@ -2,7 +2,7 @@ using System;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
@@ -20,7 +20,7 @@ namespace ScoutFs.Cluster.Liveness;
 /// </remarks>
 /// <param name="context">The node.</param>
 /// <param name="other">The other quorum slot.</param>
-internal sealed class DiskWitness(NodeContext context, int other)
+internal sealed class DiskWitness(NodeEnvironment context, int other)
 {
     // Silence accumulates only between reads that follow each other closely, so an outage of the array adds none.
     private static readonly TimeSpan MaxGap = TimeSpan.FromMilliseconds(500);

@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
@@ -17,7 +17,7 @@ namespace ScoutFs.Cluster.Liveness;
 /// <para>The result only decides when to elect and to fence. It never replaces a fence. Thread-safe.</para>
 /// </remarks>
 /// <param name="context">The node.</param>
-internal sealed class ExitDetector(NodeContext context)
+internal sealed class ExitDetector(NodeEnvironment context)
 {
     // A paused process accepts nothing, and Windows refuses connections once the backlog is full.
     private const int MaxAccepted = 4;
@@ -91,7 +91,7 @@ internal sealed class ExitDetector(NodeContext context)
         using var records = context.OpenRecords();
         while (IsWanted(rid, watch))
         {
-            if (context.Fencing.IsProvenDead(rid) || await CheckAsync(rid, watch, records))
+            if (context.Fencing.IsDeadWithoutClaim(rid) || await CheckAsync(rid, watch, records))
             {
                 watch.HasExited = true;
                 return;

@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
-using ScoutFs.Cluster.Nodes;
 
 namespace ScoutFs.Cluster.Liveness;
 

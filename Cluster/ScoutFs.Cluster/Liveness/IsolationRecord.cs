@@ -1,8 +1,9 @@
 using System;
 using System.Linq;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Cluster.Storage;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
@@ -23,7 +24,7 @@ internal static class IsolationRecord
     /// <param name="cut">The isolation switch of its devices.</param>
     /// <param name="meta">The metadata device, bypassing that switch.</param>
     /// <param name="slot">The node's quorum slot.</param>
-    public static async Task WriteAsync(NodeContext context, IsolationSwitch cut, IBlockDevice meta, int slot)
+    public static async Task WriteAsync(NodeEnvironment context, IsolationSwitch cut, IBlockDevice meta, int slot)
     {
         cut.Trip();
         long start = context.Time.GetTimestamp();

@@ -1,5 +1,5 @@
 using System;
-using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Context;
 
 namespace ScoutFs.Cluster.Liveness;
 
@@ -37,14 +37,14 @@ internal enum LivenessVerdict
 
 /// <summary>What is known about a mount at one moment.</summary>
 /// <param name="IsDead">See <see cref="IFencing.IsDead"/>.</param>
-/// <param name="IsProvenDead">See <see cref="IFencing.IsProvenDead"/>.</param>
+/// <param name="IsDeadWithoutClaim">See <see cref="IFencing.IsDeadWithoutClaim"/>.</param>
 /// <param name="IsConnected">It is connected to the leader.</param>
 /// <param name="HasSlot">It has a quorum slot. A former leader has none once another mount has taken it.</param>
 /// <param name="AreOthersMissing">Another mount is neither connected nor leaving.</param>
 /// <param name="IsSilent">See <see cref="VoterLiveness.IsSilent"/>.</param>
 /// <param name="MayPulse">See <see cref="DiskWitness.MayBeRunning"/>.</param>
 internal readonly record struct LivenessEvidence(
-    bool IsDead, bool IsProvenDead, bool IsConnected, bool HasSlot, bool AreOthersMissing, bool IsSilent = false,
+    bool IsDead, bool IsDeadWithoutClaim, bool IsConnected, bool HasSlot, bool AreOthersMissing, bool IsSilent = false,
     bool MayPulse = false);
 
 /// <summary>A leader's record of one mount.</summary>
@@ -70,7 +70,7 @@ internal readonly record struct MountLiveness(MountPhase Phase, TimeSpan Since, 
 
             // A mount that was wrongly confirmed dead needs time to find this leader and refute the confirmation.
             MountPhase.Recovering => waited >= timing.Recovery
-                || (waited >= timing.ConfirmedRecovery ? evidence.IsDead : evidence.IsProvenDead),
+                || (waited >= timing.ConfirmedRecovery ? evidence.IsDead : evidence.IsDeadWithoutClaim),
             MountPhase.Disconnected => waited >= timing.Reconnect || evidence.IsDead,
             _ => false,
         };

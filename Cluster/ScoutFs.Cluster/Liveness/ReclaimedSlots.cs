@@ -1,7 +1,7 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
@@ -11,7 +11,7 @@ namespace ScoutFs.Cluster.Liveness;
 
 /// <summary>Records which quorum members the leader has fenced and reclaimed (format §5). Thread-safe.</summary>
 /// <param name="context">The leader's node.</param>
-internal sealed class ReclaimedSlots(NodeContext context)
+internal sealed class ReclaimedSlots(NodeEnvironment context)
 {
     private readonly AsyncMutex _mutex = new();
 

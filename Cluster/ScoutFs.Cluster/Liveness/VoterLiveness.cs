@@ -2,8 +2,9 @@ using System;
 using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Cluster.Storage;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
@@ -11,7 +12,8 @@ namespace ScoutFs.Cluster.Liveness;
 
 /// <summary>When each quorum slot last sent an election message. Thread-safe.</summary>
 /// <param name="context">The node.</param>
-internal sealed class VoterLiveness(NodeContext context)
+/// <param name="storage">Its storage monitor.</param>
+internal sealed class VoterLiveness(NodeEnvironment context, StorageMonitor storage)
 {
     // Guarded by _mutex.
     private readonly Lock _mutex = new();
@@ -41,7 +43,7 @@ internal sealed class VoterLiveness(NodeContext context)
 
     /// <summary>Whether a slot was silent for a heartbeat timeout without an outage of the array.</summary>
     public bool IsSilent(int slot) =>
-        !context.Storage.HadOutageWithin(context.Timing.Heartbeat) && SilenceOf(slot) >= context.Timing.Heartbeat;
+        !storage.HadOutageWithin(context.Timing.Heartbeat) && SilenceOf(slot) >= context.Timing.Heartbeat;
 
     /// <summary>Reads all quorum blocks, and reports each mount that has sent messages as alive.</summary>
     /// <returns>The blocks, and the age of the last message from each of those mounts.</returns>

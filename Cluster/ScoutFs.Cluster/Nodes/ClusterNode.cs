@@ -6,6 +6,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Changes;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.FileLocks;
 using ScoutFs.Cluster.Identity;
 using ScoutFs.Cluster.Leader;
@@ -113,7 +114,14 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             OptionsChanged = changed => _leadership.SetLogMergeWait(changed.LogMergeWaitTimeout),
         };
         _mount.Locks.MayHaveLinux = () => context.Admission.MayHaveLinux;
-        _renewer = new LeaseRenewer(context, _mount, _channel, new TermCheck(context, slot is not null, _leadership));
+
+        // With two slots, the writes of a leader that cannot work would keep the other node from replacing it.
+        bool hasSlot = slot is not null;
+        var termCheck = new TermCheck(
+            context,
+            () => hasSlot && (context.Witness is null || !context.Storage.HasBeenUnfitFor(context.Timing.Heartbeat)),
+            rid => _leadership.Term?.Sessions?.IsConnected(rid) == true);
+        _renewer = new LeaseRenewer(context, _mount, _channel, termCheck);
         cut.Refused = Isolate;
         var messages = new MountMessageDispatcher(_mount);
         _channel.Attach(messages, messages);

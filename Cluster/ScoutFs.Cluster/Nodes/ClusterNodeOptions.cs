@@ -1,6 +1,6 @@
 using System;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Leader;
-using ScoutFs.Cluster.Storage;
 using ScoutFs.Volume.Mounting;
 
 namespace ScoutFs.Cluster.Nodes;

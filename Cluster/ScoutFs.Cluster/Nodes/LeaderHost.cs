@@ -19,7 +19,7 @@ namespace ScoutFs.Cluster.Nodes;
 /// <param name="term">The term to lead in.</param>
 /// <param name="time">Clock.</param>
 /// <param name="counters">Counters of the node.</param>
-internal sealed class LeaderHost(ulong term, TimeProvider time, Counters counters) : IDisposable
+internal sealed class LeaderHost(ulong term, TimeProvider time, Counters counters) : IRunningLeader, IDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private volatile LeaderServer? _server;
@@ -51,16 +51,16 @@ internal sealed class LeaderHost(ulong term, TimeProvider time, Counters counter
     /// <summary>The cluster node; null in standalone mode.</summary>
     public NodeContext? Node { get; init; }
 
-    /// <summary>The leader; null until it has started.</summary>
+    /// <inheritdoc/>
     public LeaderServer? Server => _server;
 
-    /// <summary>Sessions of the mounts; null until the leader has started.</summary>
+    /// <inheritdoc/>
     public SessionTable? Sessions => _sessions;
 
     /// <summary>An error message that names the corrupt block and the next step; empty if none was found.</summary>
     public string Damage => _damage;
 
-    /// <summary>Canceled when the leader is asked to stop.</summary>
+    /// <inheritdoc/>
     public CancellationToken Stopping => _stop.Token;
 
     /// <summary>Reads the volume and accepts sessions. Locks are granted once each earlier mount has reconnected or

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Identity;
 using ScoutFs.Cluster.Leader;
 using ScoutFs.Cluster.Leases;
@@ -312,7 +313,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
     private void Judge(ulong rid, MountLiveness mount, bool isConnected, bool hasSlot, bool areOthersMissing)
     {
         bool isDead = _context.Fencing.IsDead(rid);
-        bool isProven = isDead && _context.Fencing.IsProvenDead(rid);
+        bool isProven = isDead && _context.Fencing.IsDeadWithoutClaim(rid);
         var evidence = new LivenessEvidence(isDead, isProven, isConnected, hasSlot, areOthersMissing);
         var verdict = mount.Judge(evidence, HealthyTime, _context.Timing);
         bool hasExited = verdict == LivenessVerdict.FenceIfExited && _context.Exits.HasExited(rid, hasSlot);

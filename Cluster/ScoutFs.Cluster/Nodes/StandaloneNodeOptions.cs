@@ -1,7 +1,7 @@
 using System;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Leader;
 using ScoutFs.Cluster.Quorum;
-using ScoutFs.Cluster.Storage;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
 

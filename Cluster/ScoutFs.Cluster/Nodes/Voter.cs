@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;

@@ -4,7 +4,7 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
@@ -19,7 +19,7 @@ namespace ScoutFs.Cluster.Storage;
 /// <para>Thread-safe. Call <see cref="RunAsync"/> once.</para>
 /// </remarks>
 /// <param name="context">The node.</param>
-internal sealed class StorageMonitor(NodeContext context)
+internal sealed class StorageMonitor(NodeEnvironment context)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 

@@ -1,14 +1,14 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Context;
 
 namespace ScoutFs.Cluster.Storage;
 
 /// <summary>Tests a node's access to both disks, because an idle node would otherwise know nothing about it.</summary>
 /// <remarks>Only <see cref="HasSucceededWithin"/> may be called by several threads.</remarks>
 /// <param name="context">The node.</param>
-internal sealed class StorageProbe(NodeContext context)
+internal sealed class StorageProbe(NodeEnvironment context)
 {
     private const long Never = long.MinValue;
 

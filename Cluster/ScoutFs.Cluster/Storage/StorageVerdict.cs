@@ -1,6 +1,7 @@
 using System;
 using System.Globalization;
 using System.Linq;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Volume.Format;
 

@@ -1,6 +1,7 @@
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.Protocol;
+using ScoutFs.Driver.Fuse.Settings;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;

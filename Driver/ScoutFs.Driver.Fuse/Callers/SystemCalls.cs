@@ -5,6 +5,7 @@ using System.Runtime.InteropServices;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Win32.SafeHandles;
+using ScoutFs.Driver.Fuse.Primitives;
 using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Driver.Fuse.Callers;

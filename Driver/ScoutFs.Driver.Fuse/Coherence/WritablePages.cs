@@ -1,5 +1,6 @@
 using System.Threading;
 using Microsoft.Win32.SafeHandles;
+using ScoutFs.Driver.Fuse.Primitives;
 
 namespace ScoutFs.Driver.Fuse.Coherence;
 

@@ -5,7 +5,6 @@ using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.Callers;
 using ScoutFs.Driver.Fuse.Coherence;
 using ScoutFs.Driver.Fuse.Protocol;
-using ScoutFs.Driver.Fuse.Transport;
 using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Primitives;
 

@@ -6,7 +6,9 @@ using System.IO;
 using System.Linq;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using ScoutFs.Driver.Fuse.Primitives;
 using ScoutFs.Driver.Fuse.Protocol;
+using ScoutFs.Driver.Fuse.Settings;
 using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Driver.Fuse.Mounting;

@@ -4,6 +4,7 @@ using System.IO;
 using System.Runtime.InteropServices;
 using System.Threading;
 using Microsoft.Win32.SafeHandles;
+using ScoutFs.Driver.Fuse.Primitives;
 using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Driver.Fuse.Mounting;

@@ -3,6 +3,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.IO;
 using System.Linq;
+using ScoutFs.Driver.Fuse.Settings;
 using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Driver.Fuse.Mounting;

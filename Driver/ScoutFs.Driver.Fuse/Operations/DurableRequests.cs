@@ -1,7 +1,7 @@
 using System;
 using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.Protocol;
-using ScoutFs.Driver.Fuse.Transport;
+using ScoutFs.Driver.Fuse.Settings;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 

@@ -1,7 +1,7 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Driver.Fuse.Coherence;
+using ScoutFs.Driver.Fuse.KernelCaches;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
@@ -70,7 +70,7 @@ internal sealed partial class FuseOperations
         item = await WithPreallocationAsync(request.Header.Node, item, request.Interrupted);
         request.Reply(new FuseStatxOut
         {
-            ValidSec = _kernelCaches.AttributesValidSec(request, request.Header.Node, item),
+            ValidSec = _kernelCaches.OnAttributesReply(request, request.Header.Node, item),
             Mask = basicAndBirthTime,
             Attributes = InodeAccess.IsRetained(item) ? Immutable : 0,
             AttributesMask = Immutable,
@@ -198,7 +198,7 @@ internal sealed partial class FuseOperations
         else
             request.Reply(new FuseAttrOut
             {
-                ValidSec = _kernelCaches.AttributesValidSec(request, request.Header.Node, item),
+                ValidSec = _kernelCaches.OnAttributesReply(request, request.Header.Node, item),
                 Attr = AttributesOf(request.Header.Node, item),
             });
     }
@@ -221,7 +221,7 @@ internal sealed partial class FuseOperations
     {
         Node = ino,
         EntryValidSec = _kernelCaches.GrantDentry(request, name, ino, item),
-        AttrValidSec = _kernelCaches.AttributesValidSec(request, ino, item),
+        AttrValidSec = _kernelCaches.OnAttributesReply(request, ino, item),
         Attr = AttributesOf(ino, item),
     };
 

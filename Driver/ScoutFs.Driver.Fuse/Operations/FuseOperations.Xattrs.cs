@@ -1,6 +1,7 @@
 using System;
 using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.Callers;
+using ScoutFs.Driver.Fuse.Primitives;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;

@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Globalization;
+using ScoutFs.Driver.Fuse.Settings;
 
 namespace ScoutFs.Driver.Fuse.Protocol;
 

@@ -5,7 +5,7 @@ using System.Runtime.InteropServices;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Win32.SafeHandles;
-using ScoutFs.Driver.Fuse.Mounting;
+using ScoutFs.Driver.Fuse.Primitives;
 using ScoutFs.Driver.Fuse.Threads;
 using ScoutFs.Platform.Linux;
 
@@ -78,7 +78,7 @@ internal sealed class FuseNotifier(SafeFileHandle? device)
 
     /// <summary>Makes the kernel write back and drop pages of a file.</summary>
     /// <remarks>The kernel waits for each page that is being read or written back, on a thread that holds the
-    /// connection open. If the daemon is killed, only a <see cref="ConnectionWatchdog"/> ends that wait.</remarks>
+    /// connection open. If the daemon is killed, only a <c>ConnectionWatchdog</c> ends that wait.</remarks>
     /// <param name="ino">Inode number.</param>
     /// <param name="ranges">Whole pages, none empty.</param>
     public Task DropPagesAsync(ulong ino, List<(ulong From, ulong To)> ranges) =>

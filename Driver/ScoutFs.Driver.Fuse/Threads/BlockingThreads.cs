@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Driver.Fuse.Primitives;
 
 namespace ScoutFs.Driver.Fuse.Threads;
 

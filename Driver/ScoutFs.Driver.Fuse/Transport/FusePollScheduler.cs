@@ -1,6 +1,7 @@
 using System;
 using System.Diagnostics;
 using System.Threading;
+using ScoutFs.Driver.Fuse.Primitives;
 
 namespace ScoutFs.Driver.Fuse.Transport;
 

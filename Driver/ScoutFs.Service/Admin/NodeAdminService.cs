@@ -6,7 +6,7 @@ using Grpc.Core;
 using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Files;
-using ScoutFs.Service.Clusters;
+using ScoutFs.Service.Changes;
 using ScoutFs.Service.Lifecycle;
 using ScoutFs.Service.Observability;
 using ScoutFs.Volume.Format;

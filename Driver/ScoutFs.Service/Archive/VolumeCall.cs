@@ -2,7 +2,7 @@ using System;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver;
-using ScoutFs.Service.Lifecycle;
+using ScoutFs.Service.FrontEnds;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
 

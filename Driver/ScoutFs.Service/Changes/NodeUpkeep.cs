@@ -5,15 +5,15 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
 using ScoutFs.Cluster.Grpc.Admin;
-using ScoutFs.Cluster.Grpc.Security;
-using ScoutFs.Cluster.Grpc.Transport;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Cluster.Runtime.Network;
+using ScoutFs.Cluster.Runtime.Security;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
 using ScoutFs.Service.Configuration;
-using ScoutFs.Service.Observability;
+using ScoutFs.Service.Logging;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Primitives;
 

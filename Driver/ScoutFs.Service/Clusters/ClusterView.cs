@@ -1,6 +1,7 @@
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Cluster.Liveness;
 using ScoutFs.Cluster.Nodes;

@@ -3,12 +3,12 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
-using ScoutFs.Cluster.Grpc.Transport;
-using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Liveness;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Cluster.Runtime.Network;
 using ScoutFs.Hosting;
 using ScoutFs.Service.Fencing;
-using ScoutFs.Service.Observability;
+using ScoutFs.Service.Logging;
 using ScoutFs.Volume.Blocks;
 
 namespace ScoutFs.Service.Clusters;

@@ -4,10 +4,9 @@ using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.IO;
 using System.Linq;
-using ScoutFs.Driver.Fuse;
+using ScoutFs.Driver.Fuse.Settings;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
-using ScoutFs.Service.Windows;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Transactions;
 

@@ -1,7 +1,7 @@
 using System;
 using System.Collections.Immutable;
 using ScoutFs.Devices;
-using ScoutFs.Driver.Fuse;
+using ScoutFs.Driver.Fuse.Settings;
 using ScoutFs.Driver.WinFsp.Settings;
 using ScoutFs.Platform.Linux;
 using ScoutFs.Volume.Mounting;

@@ -4,11 +4,11 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
-using ScoutFs.Cluster.Grpc.Liveness;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Liveness;
-using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
-using ScoutFs.Service.Observability;
+using ScoutFs.Cluster.Runtime.Liveness;
+using ScoutFs.Service.Logging;
 using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Service.Fencing;
@@ -177,13 +177,13 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
     }
 
     /// <inheritdoc/>
-    public bool IsDead(ulong rid) => Ledger.IsDead(rid) || IsProvenDead(rid);
+    public bool IsDead(ulong rid) => Ledger.IsDead(rid) || IsDeadWithoutClaim(rid);
 
     /// <inheritdoc/>
-    public bool IsProvenDead(ulong rid) => IsKnownDead(rid) || _records.IsDead(rid, _areLocalImages);
+    public bool IsDeadWithoutClaim(ulong rid) => IsRecordedDead(rid) || _records.IsDead(rid, _areLocalImages);
 
     /// <inheritdoc/>
-    public bool HasStopped(ulong rid) =>
+    public bool HasProcessExited(ulong rid) =>
         _records.IsDead(rid, _areLocalImages) || (Ledger.IsVouchedFor(rid) && Ledger.IsDead(rid));
 
     /// <inheritdoc/>
@@ -245,7 +245,7 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
 
     private bool NeedsFence(FenceWait wait) => !IsDead(wait.Request.Rid) && !Ledger.IsVouchedFor(wait.Request.Rid);
 
-    private bool IsKnownDead(ulong rid)
+    private bool IsRecordedDead(ulong rid)
     {
         lock (_mutex)
             return _dead.Contains(rid);
@@ -327,9 +327,9 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
             _ = _works.Remove(rid);
         _ = Interlocked.Increment(ref _countFenced);
         string proof = isFencedByAgent ? $"fence={Agent.Name} succeeded"
-            : IsKnownDead(rid) ? "it was fenced earlier, or it ran on this host before a reboot"
+            : IsRecordedDead(rid) ? "it was fenced earlier, or it ran on this host before a reboot"
             : Ledger.IsConfirmed(rid) ? "an administrator confirmed that it is dead"
-            : IsProvenDead(rid) ? "its process on this host has exited"
+            : IsDeadWithoutClaim(rid) ? "its process on this host has exited"
             : "its host vouches that its process has exited";
         _log.Fenced(rid, proof);
         _ = work.Done.TrySetResult();

@@ -1,5 +1,5 @@
 using System;
-using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Context;
 
 namespace ScoutFs.Service.Fencing;
 

@@ -2,10 +2,10 @@ using System;
 using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Grpc.Fencing;
-using ScoutFs.Cluster.Grpc.Wire;
-using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Cluster.Runtime.Fencing;
+using ScoutFs.Cluster.Runtime.Wire;
 using ScoutFs.Hosting;
 
 namespace ScoutFs.Service.Fencing;

@@ -1,6 +1,6 @@
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Context;
 
 namespace ScoutFs.Service.Fencing;
 

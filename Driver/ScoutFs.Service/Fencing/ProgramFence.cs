@@ -3,12 +3,12 @@ using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
-using ScoutFs.Cluster.Grpc.Fencing;
-using ScoutFs.Cluster.Grpc.Transport;
-using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Cluster.Runtime.Fencing;
+using ScoutFs.Cluster.Runtime.Transport;
 using ScoutFs.Hosting;
-using ScoutFs.Service.Observability;
+using ScoutFs.Service.Logging;
 
 namespace ScoutFs.Service.Fencing;
 

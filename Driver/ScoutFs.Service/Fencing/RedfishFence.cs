@@ -5,13 +5,13 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
-using ScoutFs.Cluster.Grpc.Fencing;
-using ScoutFs.Cluster.Grpc.Fencing.Redfish;
-using ScoutFs.Cluster.Grpc.Wire;
-using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Cluster.Runtime.Fencing;
+using ScoutFs.Cluster.Runtime.Fencing.Redfish;
+using ScoutFs.Cluster.Runtime.Wire;
 using ScoutFs.Hosting;
-using ScoutFs.Service.Observability;
+using ScoutFs.Service.Logging;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Fencing;

@@ -4,7 +4,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
 using ScoutFs.Devices;
-using ScoutFs.Service.Observability;
+using ScoutFs.Service.Logging;
 using ScoutFs.Volume.Blocks;
 
 namespace ScoutFs.Service.Lifecycle;

@@ -4,9 +4,9 @@ using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Hosting;
-using ScoutFs.Service.Archive;
 using ScoutFs.Service.Configuration;
-using ScoutFs.Service.Observability;
+using ScoutFs.Service.FrontEnds;
+using ScoutFs.Service.Logging;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Lifecycle;

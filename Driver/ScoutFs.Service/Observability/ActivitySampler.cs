@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Hosting;
+using ScoutFs.Service.FrontEnds;
 using ScoutFs.Service.Lifecycle;
 using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Primitives;

@@ -4,7 +4,6 @@ using System.Linq;
 using System.Runtime.InteropServices;
 using System.Threading;
 using ScoutFs.Cluster.Grpc.Admin;
-using ScoutFs.Service.Admin;
 using ScoutFs.Volume.Locking;
 
 namespace ScoutFs.Service.Observability;

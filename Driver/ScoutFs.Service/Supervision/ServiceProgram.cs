@@ -6,8 +6,7 @@ using Microsoft.Extensions.Hosting;
 using ScoutFs.Hosting;
 using ScoutFs.Service.Configuration;
 using ScoutFs.Service.Lifecycle;
-using ScoutFs.Service.Observability;
-using ScoutFs.Service.Windows;
+using ScoutFs.Service.Logging;
 
 namespace ScoutFs.Service.Supervision;
 

@@ -1,6 +1,6 @@
 using System;
 using Microsoft.Extensions.Logging;
-using ScoutFs.Service.Observability;
+using ScoutFs.Service.Logging;
 
 namespace ScoutFs.Service.Supervision;
 

@@ -5,7 +5,6 @@ using System.Threading.Tasks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using ScoutFs.Service.Configuration;
-using ScoutFs.Service.Windows;
 
 namespace ScoutFs.Service.Supervision;
 

@@ -2,7 +2,7 @@ using System;
 using System.Buffers.Binary;
 using System.Collections.Generic;
 using System.Linq;
-using ScoutFs.Devices.Reservations;
+using ScoutFs.Devices;
 
 namespace ScoutFs.Testing.Fencing;
 

@@ -5,7 +5,7 @@ using System.Linq;
 using System.Text.Json;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc.Security;
+using ScoutFs.Cluster.Runtime.Security;
 
 namespace ScoutFs.Integration.Tests;
 

@@ -11,8 +11,8 @@ using ScoutFs.Cli;
 using ScoutFs.Cli.Clusters;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc.Security;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Cluster.Runtime.Security;
 using ScoutFs.Testing;
 using ScoutFs.Testing.Time;
 

@@ -4,7 +4,7 @@ using System.IO;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Cli.Mounts;
-using ScoutFs.Cluster.Grpc.Liveness;
+using ScoutFs.Cluster.Runtime.Liveness;
 using ScoutFs.Integration.Tests.Devices;
 using ScoutFs.Testing;
 using ScoutFs.Testing.Time;

@@ -115,7 +115,7 @@ internal sealed class VolumeImportTests
         var console = new CliConsole(Stream.Null, error, false, false, new ScaledTime { Calendar = calendar });
         string[] words = ["volume", "import", tree, _images.Meta, _images.Data, "/"];
         int exitCode = await Program.RunAsync(words, console, interrupt.Token);
-        Assert.That(exitCode, Is.EqualTo(Program.ExitInterrupted), error.ToString());
+        Assert.That(exitCode, Is.EqualTo(CliExitCodes.Interrupted), error.ToString());
         Assert.That(error.ToString(), Does.Contain("incomplete"));
         var rest = JsonNode.Parse((await ImportAsync(tree, "/", "--json")).Expect(0).Output)!;
         Assert.That(Made(rest), Is.Positive);

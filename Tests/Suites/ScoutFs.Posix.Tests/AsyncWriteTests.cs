@@ -6,13 +6,13 @@ using static ScoutFs.Testing.Syscalls.OpenFlags;
 
 namespace ScoutFs.Posix.Tests;
 
-/// <summary>Writes past the page cache that go on while the program does something else (libaio).</summary>
+/// <summary>Asynchronous direct writes (libaio).</summary>
 public sealed class AsyncWriteTests : PosixTests
 {
     private const int Page = 4096, Requests = 8, RequestBytes = 16 * Page;
 
     [Test]
-    public void Writes_OnceTheyAreDone_AreReadByThoseWhoCacheTheFile()
+    public void DirectAioWrite_AfterCompletion_IsVisibleToBufferedReaders()
     {
         const int Size = Requests * RequestBytes;
         var raceTime = TimeSpan.FromSeconds(1);

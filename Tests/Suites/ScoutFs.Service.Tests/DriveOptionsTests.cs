@@ -2,7 +2,6 @@ using NUnit.Framework;
 using ScoutFs.AdminApi;
 using ScoutFs.Hosting;
 using ScoutFs.Service.Configuration;
-using ScoutFs.Service.Windows;
 
 namespace ScoutFs.Service.Tests;
 

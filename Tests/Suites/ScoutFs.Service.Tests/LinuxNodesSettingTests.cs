@@ -4,7 +4,7 @@ using NUnit.Framework;
 using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Hosting;
-using ScoutFs.Service.Clusters;
+using ScoutFs.Service.Changes;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Primitives;

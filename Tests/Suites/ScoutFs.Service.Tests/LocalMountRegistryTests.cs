@@ -1,6 +1,6 @@
 using System.IO;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc.Liveness;
+using ScoutFs.Cluster.Runtime.Liveness;
 
 namespace ScoutFs.Service.Tests;
 

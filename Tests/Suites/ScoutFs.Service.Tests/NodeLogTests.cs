@@ -9,7 +9,7 @@ using NLog.Targets;
 using NLog.Targets.Wrappers;
 using NUnit.Framework;
 using ScoutFs.Service.Configuration;
-using ScoutFs.Service.Observability;
+using ScoutFs.Service.Logging;
 using ILogger = Microsoft.Extensions.Logging.ILogger;
 using LogLevel = Microsoft.Extensions.Logging.LogLevel;
 

@@ -5,7 +5,7 @@ using System.Threading.Tasks;
 using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Devices;
-using ScoutFs.Service.Observability;
+using ScoutFs.Service.Logging;
 using ScoutFs.Service.Tests.Network;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Primitives;

@@ -8,6 +8,7 @@ using System.Reflection;
 using Microsoft.Extensions.Logging;
 using NUnit.Framework;
 using ScoutFs.Service.Configuration;
+using ScoutFs.Service.Logging;
 using ScoutFs.Service.Observability;
 using ScoutFs.Testing.Pages;
 using static ScoutFs.Testing.Pages.ReferencePage;

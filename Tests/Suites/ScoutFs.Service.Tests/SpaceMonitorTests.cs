@@ -1,5 +1,5 @@
 using NUnit.Framework;
-using ScoutFs.Service.Observability;
+using ScoutFs.Service.Logging;
 using ScoutFs.Service.Tests.Network;
 using ScoutFs.Volume.Mounting;
 

@@ -2,8 +2,8 @@ using System;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
-using ScoutFs.Cluster.Storage;
-using ScoutFs.Service.Observability;
+using ScoutFs.Cluster.Context;
+using ScoutFs.Service.Logging;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Tests;

@@ -10,7 +10,6 @@ using NUnit.Framework;
 using ScoutFs.AdminApi;
 using ScoutFs.Hosting;
 using ScoutFs.Service.Supervision;
-using ScoutFs.Service.Windows;
 using ScoutFs.Testing.Time;
 
 namespace ScoutFs.Service.Tests;

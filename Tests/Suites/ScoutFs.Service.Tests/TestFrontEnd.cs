@@ -5,9 +5,8 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver;
 using ScoutFs.Hosting;
-using ScoutFs.Service.Archive;
 using ScoutFs.Service.Configuration;
-using ScoutFs.Service.Lifecycle;
+using ScoutFs.Service.FrontEnds;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 

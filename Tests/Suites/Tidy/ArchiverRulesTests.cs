@@ -9,8 +9,7 @@ public sealed class ArchiverRulesTests
     private static SourceFile[] Sources => [.. SourceTree.CSharp.Where(file => ArchiverRules.IsIn(file, ""))];
 
     [Test]
-    public void Layers_Archiver_PointLeft() =>
-        Report.None(Layering.Archiver.Check([.. Sources.Where(file => file.Name != "Program.cs")]));
+    public void Layers_Archiver_PointLeft() => Report.None(Layers.Archiver.Check(Sources));
 
     [Test]
     public void Owners_Archiver_AreNotBypassed() => Report.None(ArchiverRules.Check(Sources, Sources));

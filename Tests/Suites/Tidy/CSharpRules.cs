@@ -67,7 +67,7 @@ public static class CSharpRules
     public static IEnumerable<Violation> GuardedWrites(SourceFile file)
         => from name in file.NodesWith<MemberAccessExpressionSyntax>("ForWriting", "ReadWrite")
            where ProjectRules.IsProduct(file) && !file.IsBelow("Volume/ScoutFs.Devices/")
-               && file.Path != "Cluster/ScoutFs.Cluster.Grpc/Liveness/DeviceGuard.cs"
+               && file.Path != "Cluster/ScoutFs.Cluster.Runtime/Liveness/DeviceGuard.cs"
            let type = name.Expression.ToString().Split('.')[^1]
            where $"{type}.{name.Name}" is "DeviceOpenOptions.ForWriting" or "DeviceAccess.ReadWrite"
            select file.At(name, $"{name}: use DeviceGuard, or BlockDevices.OpenNewImage for a new file");

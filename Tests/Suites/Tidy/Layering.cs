@@ -20,33 +20,8 @@ namespace ScoutFs.Tidy;
 /// <param name="rows">Layers from left to right. Those in one row know nothing of each other.</param>
 public sealed class Layering(string root, ImmutableArray<ImmutableArray<string>> rows)
 {
-    /// <summary>The engine.</summary>
-    public static Layering Engine { get; } = new("ScoutFs.Volume",
-    [
-        ["Primitives"], ["Format"], ["Blocks"], ["Btrees"], ["Allocation"], ["Forest"], ["Srch"], ["Locking"],
-        ["Items"], ["Transactions"], ["Inodes"], ["Data"], ["Quota"], ["Mounting", "Offline"], ["Scrub"],
-    ]);
-
-    /// <summary>The archiver: stores, format, catalogue, decisions, work and commands.</summary>
-    public static Layering Archiver { get; } = new("ScoutFs.Archiver",
-    [
-        ["Primitives"], ["Age"], ["Stores"],
-        ["Format"], ["TapeStores"], ["TapeMoving"], ["Settings"], ["Volumes"], ["StoreSets"],
-        ["Catalogue"], ["Sharing"], ["Contents"],
-        ["Planning"], ["Accounting"], ["Ownership"], ["Retention"],
-        ["Deleting"], ["Replication"], ["Merging"], ["Recalling"], ["Verifying"], ["Releasing"], ["Archiving"],
-        ["Cleaning"], ["Rebuilding"], ["Files"], ["Health"], ["Alerting"], ["Service"],
-        ["Sessions"], ["Explorer"], ["Hosting"], ["Commands"],
-    ]);
-
-    /// <summary>The Windows front end: conversions, the state of open files, requests, and the binding to WinFsp.
-    /// </summary>
-    public static Layering WinFsp { get; } = new("ScoutFs.Driver.WinFsp",
-    [
-        ["Primitives"], ["Security", "Names"], ["Settings", "Attributes"],
-        ["Handles"], ["Waiting", "Metadata"], ["Coherence", "Contents", "Listing"],
-        ["Links"], ["Opens", "Agents", "Hosting"], ["Mounting"],
-    ]);
+    /// <summary>The layer of the sources in a project's own folder.</summary>
+    public const string Root = ".";
 
     /// <summary>Compiles sources against the platform alone, so that their own symbols can be bound.</summary>
     public static CSharpCompilation Compile(IEnumerable<SourceFile> files) => CSharpCompilation.Create(
@@ -73,6 +48,8 @@ public sealed class Layering(string root, ImmutableArray<ImmutableArray<string>>
     /// <summary>The layer a namespace belongs to, or null when it is none of the layers.</summary>
     public string? LayerOf(string? space)
     {
+        if (space == root)
+            return Root;
         if (space is null || !space.StartsWith(root + ".", StringComparison.Ordinal))
             return null;
         return space[(root.Length + 1)..].Split('.')[0];
@@ -82,16 +59,24 @@ public sealed class Layering(string root, ImmutableArray<ImmutableArray<string>>
     public IEnumerable<Violation> Check(IReadOnlyList<SourceFile> files)
     {
         CSharpCompilation compilation = Compile(files);
-        return files.SelectMany(file => CheckFile(file, compilation.GetSemanticModel(file.Tree)))
+        string[] rootTypes =
+        [
+            .. files.Where(file => LayerOf(file) == Root)
+                .SelectMany(file => file.Declarations.OfType<BaseTypeDeclarationSyntax>())
+                .Select(type => type.Identifier.Text),
+        ];
+        return files.SelectMany(file => CheckFile(file, compilation.GetSemanticModel(file.Tree), rootTypes))
             .Distinct();
     }
 
-    private IEnumerable<Violation> CheckFile(SourceFile file, SemanticModel model)
+    private string? LayerOf(SourceFile file)
+        => LayerOf(file.Declarations.OfType<BaseNamespaceDeclarationSyntax>().FirstOrDefault()?.Name.ToString());
+
+    private IEnumerable<Violation> CheckFile(SourceFile file, SemanticModel model, string[] rootTypes)
     {
         foreach (UsingDirectiveSyntax directive in file.Root.Usings.Where(one => one.GlobalKeyword != default))
             yield return file.At(directive, "a global using hides which layers a source uses");
-        string? user = LayerOf(
-            file.Declarations.OfType<BaseNamespaceDeclarationSyntax>().FirstOrDefault()?.Name.ToString());
+        string? user = LayerOf(file);
         if (user is null)
         {
             yield return file.At(0, $"belongs to no layer: its namespace must be {root}.<folder>");
@@ -100,11 +85,16 @@ public sealed class Layering(string root, ImmutableArray<ImmutableArray<string>>
 
         if (RankOf(user) < 0)
         {
-            yield return file.At(0, $"{user} is not in the table of layers (Tests/Suites/Tidy/Layering.cs)");
+            yield return file.At(0, $"{user} is not in the table of layers (Tests/Suites/Tidy/Layers.cs)");
             yield break;
         }
 
-        string[] forbidden = [.. rows.SelectMany(row => row).Where(layer => !MayUse(user, layer))];
+        // A source names the types of the root namespace without any using.
+        string[] forbidden =
+        [
+            .. rows.SelectMany(row => row).Where(layer => !MayUse(user, layer))
+                .SelectMany(layer => layer == Root ? rootTypes : [layer]),
+        ];
         foreach (SimpleNameSyntax name in
                  file.NodesWith<SimpleNameSyntax>(forbidden).Where(name => forbidden.Contains(name.Identifier.Text)))
         {

@@ -4,20 +4,41 @@ using NUnit.Framework;
 
 namespace ScoutFs.Tidy;
 
-/// <summary>The engine's layers know only what is to their left.</summary>
+/// <summary>The layers of each project know only what is to their left.</summary>
 public sealed class LayeringTests
 {
     private const string BlockSource = """
         namespace ScoutFs.Volume.Blocks { public static class Pool { public static int Size => 1; } }
         """;
 
-    [Test]
-    public void Layers_Engine_PointLeft() => Report.None(
-        Layering.Engine.Check([.. SourceTree.CSharp.Where(file => file.IsBelow(TreeRules.CoreFolder))]));
+    private static IEnumerable<string> Projects => Layers.OfProjects.Keys;
+
+    [TestCaseSource(nameof(Projects))]
+    public void Layers_OfAProject_PointLeft(string folder)
+    {
+        SourceFile[] sources = [.. SourceTree.CSharp.Where(file => file.IsBelow(folder))];
+        Assert.That(sources, Is.Not.Empty);
+        Report.None(Layers.OfProjects[folder].Check(sources));
+    }
 
     [Test]
-    public void Layers_WinFsp_PointLeft() => Report.None(
-        Layering.WinFsp.Check([.. SourceTree.CSharp.Where(file => file.IsBelow("Driver/ScoutFs.Driver.WinFsp/"))]));
+    public void Layers_ProductProjectWithFolders_AreDeclared() => Assert.That(
+        from project in SourceTree.Projects.Where(ProjectRules.IsProduct)
+        let folder = project.Path[..^project.Name.Length]
+        where !Layers.OfProjects.ContainsKey(folder) && !ArchiverRules.IsIn(project, "")
+        where SourceTree.CSharp.Any(file => file.IsBelow(folder) && file.Path != folder + file.Name)
+        select folder,
+        Is.Empty);
+
+    [TestCase("Low", 1)]
+    [TestCase("High", 0)]
+    public void Layers_FolderUsesRootType_IsFoundBelowTheRoot(string folder, int count) => Assert.That(
+        new Layering("P", [["Low"], [Layering.Root], ["High"]]).Check(
+        [
+            new SourceFile("a.cs", "namespace P { class Program { } }"),
+            new SourceFile("b.cs", $"namespace P.{folder} {{ class B {{ Program p; }} }}"),
+        ]).Count(),
+        Is.EqualTo(count));
 
     [TestCase("using ScoutFs.Volume.Blocks; namespace ScoutFs.Volume.Format { class A { int F => Pool.Size; } }")]
     [TestCase("namespace ScoutFs.Volume.Format { class A { int F => ScoutFs.Volume.Blocks.Pool.Size; } }")]
@@ -43,10 +64,10 @@ public sealed class LayeringTests
     [TestCase("Forest", "Forest", true)]
     [TestCase("Primitives", "Format", false)]
     public void MayUse_TwoLayers_FollowsTheRows(string user, string used, bool expected)
-        => Assert.That(Layering.Engine.MayUse(user, used), Is.EqualTo(expected));
+        => Assert.That(Layers.Engine.MayUse(user, used), Is.EqualTo(expected));
 
     private static List<Violation> Check(string text) =>
     [
-        .. Layering.Engine.Check([new SourceFile("a.cs", text), new SourceFile("b.cs", BlockSource)]),
+        .. Layers.Engine.Check([new SourceFile("a.cs", text), new SourceFile("b.cs", BlockSource)]),
     ];
 }

@@ -10,7 +10,7 @@ namespace ScoutFs.Tidy;
 public sealed partial class PrivateFileTests
 {
     private static readonly string[] Folders =
-        ["Installer/", "Samples/", "Admin/ScoutFs.Cli/SelfTest/", "Platform/ScoutFs.Platform/Permissions/"];
+        ["Installer/", "Samples/", "Admin/ScoutFs.Cli.SelfTest/", "Platform/ScoutFs.Platform/Permissions/"];
 
     private static readonly string[] Sources =
     [

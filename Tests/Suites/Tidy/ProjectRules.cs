@@ -27,7 +27,7 @@ public static class ProjectRules
             ["ScoutFs.Volume"] = ["ScoutFs.Platform.Text"],
             ["ScoutFs.Devices"] = ["ScoutFs.Platform", "ScoutFs.Volume"],
             ["ScoutFs.Cluster"] = ["ScoutFs.Volume"],
-            ["ScoutFs.Cluster.Grpc"] =
+            ["ScoutFs.Cluster.Runtime"] =
                 ["ScoutFs.Platform", "ScoutFs.Hosting", "ScoutFs.Volume", "ScoutFs.Devices", "ScoutFs.Cluster"],
             ["ScoutFs.Driver"] = ["ScoutFs.Volume"],
             ["ScoutFs.Driver.WinFsp"] = ["ScoutFs.Platform", "ScoutFs.Volume", "ScoutFs.Driver", "WinFsp.Reference"],
@@ -38,9 +38,13 @@ public static class ProjectRules
             // for Windows has what administrators set on a volume for all nodes.
             ["ScoutFs.Cli"] =
             [
-                "ScoutFs.Volume", "ScoutFs.Devices", "ScoutFs.Cluster", "ScoutFs.Cluster.Grpc", "ScoutFs.Driver",
-                "ScoutFs.Driver.WinFsp", "ScoutFs.Platform", "ScoutFs.AdminApi",
+                "ScoutFs.Volume", "ScoutFs.Devices", "ScoutFs.Cluster", "ScoutFs.Cluster.Runtime", "ScoutFs.Driver",
+                "ScoutFs.Driver.WinFsp", "ScoutFs.Platform", "ScoutFs.AdminApi", "ScoutFs.Cli.Shared",
+                "ScoutFs.Cli.Offline", "ScoutFs.Cli.SelfTest",
             ],
+            ["ScoutFs.Cli.Shared"] = ["ScoutFs.AdminApi", "ScoutFs.Cluster.Runtime", "ScoutFs.Driver.WinFsp"],
+            ["ScoutFs.Cli.Offline"] = ["ScoutFs.Cli.Shared"],
+            ["ScoutFs.Cli.SelfTest"] = ["ScoutFs.Cli.Shared"],
 
             // It reaches a volume only through the daemon, like any other archive agent.
             ["ScoutFs.Tape"] = ["ScoutFs.Platform"],

@@ -40,24 +40,7 @@ public static class TreeRules
 
     private const string Rule = "Tests/Suites/Tidy/TreeRules.cs";
 
-    private const string CommandLineFolder = "Admin/ScoutFs.Cli/";
-
-    /// <summary>Rooms of the command line, each with what its commands work on.</summary>
-    private static readonly ImmutableDictionary<string, string> CommandLineRooms = new Dictionary<string, string>
-    {
-        ["Shared"] = "what all commands have in common",
-        ["Offline"] = "a volume that nobody has mounted",
-        ["Mounts"] = "mounted volumes of this machine",
-        ["Archive"] = "files of a mount as archive agents see them",
-        ["Clusters"] = "nodes of a volume",
-        ["Support"] = "the state of this host, for a bug report",
-        ["SelfTest"] = "a mounted volume as applications see it",
-        ["Setup"] = "the machine, for installers",
-        ["Bridge"] = "all of it, for cmdlets",
-    }.ToImmutableDictionary();
-
-    /// <summary>No file lies outside the known folders, every folder of the engine is a layer, and every command is in
-    /// a room of the command line.</summary>
+    /// <summary>No file lies outside the known folders, and every folder of the engine is a layer.</summary>
     public static IEnumerable<Violation> Places(IEnumerable<string> paths)
     {
         foreach (string path in paths)
@@ -70,13 +53,9 @@ public static class TreeRules
             }
 
             string? layer = LayerOf(path);
-            if (layer is not null && Layering.Engine.RankOf(layer) < 0)
+            if (layer is not null && Layers.Engine.RankOf(layer) < 0)
                 yield return new Violation(
-                    path, 0, $"{layer} is no layer of the engine (Tests/Suites/Tidy/Layering.cs)");
-            if (IsBelow(path, CommandLineFolder)
-                && path[CommandLineFolder.Length..].Split('/') is { Length: > 1 } parts
-                && !CommandLineRooms.ContainsKey(parts[0]))
-                yield return new Violation(path, 0, $"{parts[0]} is no room of the command line ({Rule})");
+                    path, 0, $"{layer} is no layer of the engine (Tests/Suites/Tidy/Layers.cs)");
         }
     }
 

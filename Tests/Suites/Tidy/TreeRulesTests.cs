@@ -13,7 +13,6 @@ public sealed class TreeRulesTests
     [TestCase("notes.txt")]
     [TestCase("Misc/a.cs")]
     [TestCase("Volume/ScoutFs.Volume/Elsewhere/a.cs")]
-    [TestCase("Admin/ScoutFs.Cli/Elsewhere/a.cs")]
     public void Places_UnknownFolder_IsFound(string path)
         => Assert.That(TreeRules.Places([path]).Count(), Is.EqualTo(1));
 

@@ -52,10 +52,6 @@ public sealed partial class DiskReservation : IDisposable
     /// <summary>Key of a host that has unmounted after fencing other hosts, which may still be running.</summary>
     public const ulong KeptKey = 0x73636f757466_732b;
 
-    /// <summary>How long one command may take before another path is tried. A fence must not take longer than an
-    /// election.</summary>
-    internal static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(5);
-
     // Other nodes change reservations concurrently, each a few times.
     private const int MaxAttempts = 20;
 

@@ -57,11 +57,8 @@ public struct DeleteInodeOperation(ulong ino, FileIoContext data) : IOperation
         if (!context.Hold(isAllocating: false))
             return false;
 
-        bool wasOffline = inode.Item.OfflineBlocks != 0UL;
         if (end > 0)
-            FileExtents.FreeRange(context, ref inode, 0, end, data.Buffers);
-        if (wasOffline)
-            data.Waiters.Wake(ino, 0, end);
+            data.Free(context, ref inode, 0, end);
         for (ulong part = 0; part < parts; part++)
             context.Items.Remove(Keys.Symlink(ino, part), context.ItemSeq(inode.Lock));
         context.Items.ForceRemove(Keys.Orphan(ino), context.ItemSeq(orphanLock, inode.Lock));

@@ -73,6 +73,15 @@ public sealed class FileIoContext : IDisposable
             context, QuotaOp.Data, inode.Item.Proj, inode.Item.Uid, inode.Item.Gid, out error);
     }
 
+    /// <summary>Frees a range of blocks whose extents are cached, and wakes the calls that wait for them.</summary>
+    public void Free(OperationContext context, ref InodeHandle inode, ulong start, ulong end)
+    {
+        bool wasOffline = inode.Item.OfflineBlocks != 0UL;
+        FileExtents.FreeRange(context, ref inode, start, end, Buffers);
+        if (wasOffline)
+            Waiters.Wake(inode.Ino, start, end);
+    }
+
     /// <summary>Loads a block into the buffers if it is online. Returns false to retry.</summary>
     public bool TouchBlock(OperationContext context, in InodeHandle inode, ulong block)
     {

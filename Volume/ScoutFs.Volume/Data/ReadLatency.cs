@@ -43,7 +43,7 @@ public sealed class ReadLatency(TimeProvider time, TimeSpan threshold)
     private volatile TaskCompletionSource? _probing;
 
     /// <summary>Whether waiting for the device costs more than a thread switch or an extra copy.</summary>
-    public bool IsSlow => Volatile.Read(ref _ticks) >= threshold.Ticks;
+    public bool IsSlow => IsSlowFor(ulong.MaxValue);
 
     /// <summary>The timestamp for a request that starts now.</summary>
     public long Now => time.GetTimestamp();

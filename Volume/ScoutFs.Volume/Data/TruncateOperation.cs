@@ -213,14 +213,11 @@ public struct RemoveExtentsOperation(ulong ino, bool isDeleting, FileIoContext d
         if (!context.Hold(isAllocating: false))
             return false;
 
-        bool wasOffline = inode.Item.OfflineBlocks != 0UL;
-        FileExtents.FreeRange(context, ref inode, from, end, data.Buffers);
+        data.Free(context, ref inode, from, end);
         IsDone = !hasMore;
         if (IsDone && !isDeleting)
             inode.Item.Flags = inode.Item.Flags & ~InodeItem.FlagTruncate;
         InodeAccess.Store(context, ref inode, changesData: false);
-        if (wasOffline)
-            data.Waiters.Wake(ino, from, end);
         return true;
     }
 }

@@ -41,9 +41,7 @@ internal sealed class RecentLookups(OperationRunner runner)
 
     private ref SeqLocked<Result> SlotOf(ulong directory, ReadOnlySpan<byte> name)
     {
-        uint hash = BitOperations.Crc32C(0, directory);
-        foreach (byte value in name)
-            hash = BitOperations.Crc32C(hash, value);
+        uint hash = Crc32C.Append(BitOperations.Crc32C(0, directory), name);
         return ref _slots[hash % SlotCount];
     }
 

@@ -25,7 +25,9 @@ public sealed partial class LockClient
     /// <summary>The write sequence of a lock that is held for writing, or 0. Does not count as a use.</summary>
     public ulong WriteGrantOf(in LockRange range) =>
         _locks.GetValueOrDefault(range.Start) is { Mode: LockMode.Write } held
-        && (held.InvalidationCount == 0 || held.IsKept || IsBlockedByLease(held)) ? held.WriteSeq : 0;
+        && (held.InvalidationCount == 0 || IsInvalidationDeferred(held)) ? held.WriteSeq : 0;
+
+    private static bool IsInvalidationDeferred(ClusterLock held) => held.IsKept || IsBlockedByLease(held);
 
     private static bool HasUsers(ClusterLock clusterLock) => clusterLock.CountUsers + clusterLock.PromisedCount > 0;
 

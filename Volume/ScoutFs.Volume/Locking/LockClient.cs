@@ -289,7 +289,7 @@ public sealed partial class LockClient : ILockMessages
         }
 
         clusterLock.Contention!.OnUse(mode);
-        return clusterLock.IsKept || IsBlockedByLease(clusterLock);
+        return IsInvalidationDeferred(clusterLock);
     }
 
     private static bool Covers(LockMode granted, LockMode wanted) =>

@@ -88,8 +88,8 @@ internal sealed class LockContention(ItemKey key, TimeProvider time)
     public bool IsAlternating => _wasRecent && time.GetElapsedTime(_grantedAt) < RecentWindow;
 
     /// <summary>Whether a read is likely to be followed by a change, as a lookup is by a create. Requesting the modes
-    /// one after the other would take two handoffs.</summary>
-    public bool ExpectsWrite => !_isShort && IsMissed && _changeCount >= MinStreak && IsRecent;
+    /// one after the other would take two handoffs. Valid after <see cref="OnRequest"/>.</summary>
+    public bool ExpectsWrite => !_isShort && IsMissed && _changeCount >= MinStreak;
 
     /// <summary>How long to wait before the next request to a kernel-module leader.</summary>
     public TimeSpan Backoff =>

@@ -335,7 +335,8 @@ public sealed class OperationRunner
     {
         int? expectedLookups = null;
         bool expectsNewEntries = false;
-        if (key.Zone == KeyZone.Fs && clusterLock.Contention is { } contention)
+        if (key.Zone == KeyZone.Fs && key.Type is KeyType.Dirent or KeyType.Readdir
+            && clusterLock.Contention is { } contention)
         {
             lock (Gate)
             {

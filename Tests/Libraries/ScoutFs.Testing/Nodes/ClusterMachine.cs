@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Liveness;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Simulation;

@@ -2,8 +2,8 @@ using System;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Liveness;
-using ScoutFs.Cluster.Nodes;
 
 namespace ScoutFs.Testing.Nodes;
 
@@ -19,7 +19,7 @@ internal sealed class SimFencing(ClusterWorld world, ClusterMember member) : IFe
 
     public bool IsDead(ulong rid) => Ledger.IsDead(rid);
 
-    public bool IsProvenDead(ulong rid) => false;
+    public bool IsDeadWithoutClaim(ulong rid) => false;
 
     public void OnAlive(ulong rid, TimeSpan age) => _ = Ledger.OnAlive(rid, age);
 

@@ -1,6 +1,6 @@
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Identity;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 

@@ -141,8 +141,8 @@ internal sealed class RewritingStoreTests : IDisposable
         (_bucket.Mode, _bucket.Limit) = (VersionedBucket.Protection.Locked, limit);
         using var store = Open();
         var cache = new TapeCache(store, _time);
-        var lease = new MoverLease(cache, ProcessIdentity.Current, _time);
-        var rival = new MoverLease(cache, ProcessIdentity.Current, _time);
+        var lease = new TapeMoverLease(cache, ProcessIdentity.Current, _time);
+        var rival = new TapeMoverLease(cache, ProcessIdentity.Current, _time);
         Assert.That(await lease.TryTakeAsync(default) && !await rival.TryTakeAsync(default));
 
         await await Task.WhenAny(lease.KeepAsync(default), SkipWaitsAsync(renewals));

@@ -1,5 +1,6 @@
 using System;
 using System.IO;
+using System.Runtime.Versioning;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Tape.Scsi;
@@ -9,8 +10,23 @@ namespace ScoutFs.Archiver.Tests.TapeDevices;
 internal sealed class SystemScsiBusTests
 {
     [Test]
-    public void List_ThisHost_HasOnlyTapeDevices() => Assert.That(
-        new SystemScsiBus().List(), Is.All.Match(@"(?i)^(/dev/sg|\\\\\.\\(Tape|Changer|Scsi\d+:\d+:\d+:))\d+$"));
+    [Platform("Linux")]
+    [SupportedOSPlatform("linux")]
+    public void List_MixedDevices_HasOnlyDrivesAndChangers()
+    {
+        var sysfs = Directory.CreateTempSubdirectory("scoutfs-test-");
+        try
+        {
+            foreach (var (name, type) in new[] { ("sg0", 0), ("sg1", 1), ("sg2", 5), ("sg3", 8), ("sg4", 13) })
+                File.WriteAllText(sysfs.CreateSubdirectory($"{name}/device").FullName + "/type", $"{type}\n");
+            _ = sysfs.CreateSubdirectory("sg5");
+            Assert.That(LinuxTransport.List(sysfs.FullName), Is.EquivalentTo(["/dev/sg1", "/dev/sg3"]));
+        }
+        finally
+        {
+            sysfs.Delete(recursive: true);
+        }
+    }
 
     [Test]
     public async Task Open_RegularFile_IsRefused()

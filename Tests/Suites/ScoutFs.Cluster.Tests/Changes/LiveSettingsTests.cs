@@ -3,7 +3,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Tests.Clusters;
 using ScoutFs.Volume.Inodes;

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Cluster.Tests.Clusters;

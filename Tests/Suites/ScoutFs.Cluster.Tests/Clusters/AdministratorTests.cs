@@ -2,6 +2,7 @@ using System;
 using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Cluster.Liveness;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Simulation;

@@ -3,6 +3,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Identity;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Testing.Model;

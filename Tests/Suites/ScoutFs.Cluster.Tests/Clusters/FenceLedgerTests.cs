@@ -2,7 +2,6 @@ using System;
 using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Cluster.Liveness;
-using ScoutFs.Cluster.Nodes;
 
 namespace ScoutFs.Cluster.Tests.Clusters;
 

@@ -1,7 +1,7 @@
 using System;
 using NUnit.Framework;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Liveness;
-using ScoutFs.Cluster.Nodes;
 
 namespace ScoutFs.Cluster.Tests.Clusters;
 

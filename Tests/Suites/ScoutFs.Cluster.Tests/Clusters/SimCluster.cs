@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
@@ -189,7 +190,7 @@ internal sealed class SimCluster : IFencing
 
     bool IFencing.IsDead(ulong rid) => Confirmed.Contains(rid);
 
-    bool IFencing.IsProvenDead(ulong rid) => false;
+    bool IFencing.IsDeadWithoutClaim(ulong rid) => false;
 
     void IFencing.OnAlive(ulong rid, TimeSpan age) => Confirmed.Remove(rid);
 

@@ -3,14 +3,13 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.FileLocks;
-using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Tests.Clusters;
 using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Primitives;
-
 using static ScoutFs.Volume.Locking.FileLockResult;
 
 namespace ScoutFs.Cluster.Tests.FileLocks;

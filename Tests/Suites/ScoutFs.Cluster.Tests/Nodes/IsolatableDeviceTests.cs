@@ -1,6 +1,6 @@
 using System.Linq;
 using NUnit.Framework;
-using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Storage;
 using ScoutFs.Volume.Blocks;
 
 namespace ScoutFs.Cluster.Tests.Nodes;

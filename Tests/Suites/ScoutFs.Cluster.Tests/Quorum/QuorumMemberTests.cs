@@ -141,7 +141,7 @@ internal sealed class QuorumMemberTests
         Assert.That(_member.Role, Is.EqualTo(QuorumRole.Candidate));
     }
 
-    // Those who cannot be heard would not listen to him either.
+    // A voter ignores a request for a term below its own, so the candidate must exceed the recorded terms.
     [Test]
     public void Election_OthersHaveRecordedGreaterTerms_GoesBeyondThem()
     {

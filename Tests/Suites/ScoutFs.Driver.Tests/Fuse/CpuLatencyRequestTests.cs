@@ -3,7 +3,7 @@ using System.IO;
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
-using ScoutFs.Driver.Fuse.Transport;
+using ScoutFs.Driver.Fuse.Threads;
 
 namespace ScoutFs.Driver.Tests.Fuse;
 

@@ -2,7 +2,6 @@ using System;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Driver.Fuse.Protocol;
-using ScoutFs.Driver.Fuse.Transport;
 
 namespace ScoutFs.Driver.Tests.Fuse;
 

@@ -1,7 +1,7 @@
 using System.Linq;
 using NUnit.Framework;
-using ScoutFs.Driver.Fuse;
 using ScoutFs.Driver.Fuse.Protocol;
+using ScoutFs.Driver.Fuse.Settings;
 
 namespace ScoutFs.Driver.Tests.Fuse;
 

@@ -4,7 +4,7 @@ using System.Collections.Generic;
 using System.Threading;
 using Microsoft.Win32.SafeHandles;
 using NUnit.Framework;
-using ScoutFs.Driver.Fuse;
+using ScoutFs.Driver.Fuse.Primitives;
 using ScoutFs.Driver.Fuse.Transport;
 using ScoutFs.Platform.Linux;
 using ScoutFs.Testing.Sizes;

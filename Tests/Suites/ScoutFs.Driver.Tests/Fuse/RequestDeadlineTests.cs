@@ -1,5 +1,5 @@
 using NUnit.Framework;
-using ScoutFs.Driver.Fuse.Transport;
+using ScoutFs.Driver.Fuse.Protocol;
 
 namespace ScoutFs.Driver.Tests.Fuse;
 

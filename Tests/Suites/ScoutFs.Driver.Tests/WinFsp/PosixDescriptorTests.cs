@@ -13,7 +13,7 @@ internal sealed class PosixDescriptorTests
 
     [TestCase(1001U)]
     [TestCase(0U, Description = "the system, which may do everything besides")]
-    public void Descriptor_OfAnyMode_SaysTheSameMode(uint uid)
+    public void Make_AnyMode_MapsBackToThatMode(uint uid)
     {
         foreach (uint type in new[] { FileMode.Regular, FileMode.Directory })
         {
@@ -31,7 +31,7 @@ internal sealed class PosixDescriptorTests
     }
 
     [Test]
-    public void Descriptor_OfAUsualMode_DeniesNothing()
+    public void Make_CommonMode_HasNoDenyEntry()
     {
         var item = new InodeItem { Mode = FileMode.Directory | 0x1ed, Uid = 1001, Gid = 1001 };
         Assert.That(SecurityParts.TryRead(PosixDescriptor.Make(item, default, default, _ids), out var parts), Is.True);
@@ -47,7 +47,7 @@ internal sealed class PosixDescriptorTests
     }
 
     [Test]
-    public void Descriptor_OfAnAcl_NamesItsUsersUnderTheMask()
+    public void Make_PosixAcl_LimitsNamedEntriesByTheMask()
     {
         // rwx for a user and a group that the mask leaves r-x.
         byte[] acl =
@@ -72,7 +72,7 @@ internal sealed class PosixDescriptorTests
     }
 
     [Test]
-    public void Parts_OfDamagedBytes_AreNone()
+    public void TryRead_TruncatedDescriptor_Fails()
     {
         var item = new InodeItem { Mode = FileMode.Directory | 0x1ed };
         byte[] whole = PosixDescriptor.Make(item, default, default, _ids);

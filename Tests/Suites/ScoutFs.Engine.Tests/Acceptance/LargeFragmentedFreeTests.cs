@@ -14,7 +14,7 @@ internal sealed class LargeFragmentedFreeTests : AcceptanceFixture
     [Test]
     public async Task Unlink_OfAFileOfSingleBlocks_Ends()
     {
-        // By turns, so that neighbours in a file are none on the device.
+        // Alternate between the files, so that adjacent extents of a file are not adjacent on the device.
         ulong ino = await CreateAsync("fragmented");
         ulong other = await CreateAsync("other");
         for (int i = 0; i < Extents; i++)

@@ -8,6 +8,7 @@ using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Cli.SelfTest;
 using ScoutFs.Cli.SelfTest.Checks;
+using ScoutFs.Cli.SelfTest.Harness;
 using ScoutFs.Testing.Time;
 
 namespace ScoutFs.Integration.Tests.SelfTest;

@@ -3,7 +3,7 @@ using System.Threading.Tasks;
 using Microsoft.Extensions.Logging.Abstractions;
 using ScoutFs.Driver.WinFsp.Security;
 using ScoutFs.Driver.WinFsp.Settings;
-using ScoutFs.Service.Windows;
+using ScoutFs.Service.FrontEnds;
 using ScoutFs.Testing;
 using ScoutFs.Testing.Windows.Drives;
 using ScoutFs.Volume.Blocks;

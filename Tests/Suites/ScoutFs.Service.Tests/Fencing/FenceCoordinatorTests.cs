@@ -4,8 +4,9 @@ using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc.Liveness;
-using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Context;
+using ScoutFs.Cluster.Liveness;
+using ScoutFs.Cluster.Runtime.Liveness;
 using ScoutFs.Service.Clusters;
 using ScoutFs.Service.Fencing;
 using ScoutFs.Service.Tests.Network;
@@ -149,7 +150,7 @@ internal sealed class FenceCoordinatorTests
         _ = fences.Confirm(Request.Rid);
         fences.OnAlive(Request.Rid, TimeSpan.FromHours(1));
         Assert.That(await fences.FenceAsync(Request, cancellationToken), Is.True, "That was before the confirmation.");
-        Assert.That(fences.IsProvenDead(Request.Rid), Is.False);
+        Assert.That(fences.IsDeadWithoutClaim(Request.Rid), Is.False);
         fences.OnAlive(Request.Rid, TimeSpan.Zero);
         Assert.That(fences.IsDead(Request.Rid), Is.False);
     }

@@ -6,6 +6,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Devices;
 using ScoutFs.Devices.Reservations;
 using ScoutFs.Service.Tests.Network;
 using ScoutFs.Testing.Nodes;

@@ -4,7 +4,7 @@ using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Devices.Reservations;
+using ScoutFs.Devices;
 using ScoutFs.Tape.Scsi;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Primitives;

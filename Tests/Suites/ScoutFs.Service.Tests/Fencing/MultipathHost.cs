@@ -1,7 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
-using ScoutFs.Devices.Reservations;
+using ScoutFs.Devices;
 using ScoutFs.Testing.Fencing;
 using ScoutFs.Volume.Primitives;
 

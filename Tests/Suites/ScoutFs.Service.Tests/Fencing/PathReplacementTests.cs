@@ -4,6 +4,7 @@ using System.IO;
 using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Devices;
 using ScoutFs.Devices.Reservations;
 using ScoutFs.Testing.Fencing;
 using ScoutFs.Volume.Primitives;

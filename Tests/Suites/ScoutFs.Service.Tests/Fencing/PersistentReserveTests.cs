@@ -1,6 +1,6 @@
 using System;
 using NUnit.Framework;
-using ScoutFs.Devices.Reservations;
+using ScoutFs.Devices;
 
 namespace ScoutFs.Service.Tests.Fencing;
 

@@ -2,9 +2,9 @@ using System;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc.Transport;
-using ScoutFs.Cluster.Grpc.Wire;
-using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Context;
+using ScoutFs.Cluster.Runtime.Network;
+using ScoutFs.Cluster.Runtime.Wire;
 using ScoutFs.Service.Tests.Network;
 
 namespace ScoutFs.Service.Tests.Fencing;

@@ -8,9 +8,9 @@ using System.Text.RegularExpressions;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc.Fencing;
-using ScoutFs.Cluster.Grpc.Wire;
-using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Context;
+using ScoutFs.Cluster.Runtime.Fencing;
+using ScoutFs.Cluster.Runtime.Wire;
 using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Service.Tests.Fencing;

@@ -2,7 +2,6 @@ using System;
 using System.Buffers.Binary;
 using System.Collections.Generic;
 using ScoutFs.Devices;
-using ScoutFs.Devices.Reservations;
 
 namespace ScoutFs.Service.Tests.Fencing;
 

@@ -1,6 +1,7 @@
 using System;
 using System.Threading;
 using NUnit.Framework;
+using ScoutFs.Devices;
 using ScoutFs.Devices.Reservations;
 using ScoutFs.Testing.Fencing;
 

@@ -1,7 +1,7 @@
 using System;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc.KernelPeers;
+using ScoutFs.Cluster.Runtime.KernelPeers;
 using ScoutFs.Testing.Linux;
 using ScoutFs.Testing.Simulation;
 

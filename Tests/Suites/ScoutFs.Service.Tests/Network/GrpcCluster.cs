@@ -4,10 +4,11 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc.Security;
-using ScoutFs.Cluster.Grpc.Transport;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Cluster.Runtime.Network;
+using ScoutFs.Cluster.Runtime.Security;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Testing;
 using ScoutFs.Testing.Linux;
@@ -190,7 +191,7 @@ internal sealed class GrpcCluster : IFencing, IAsyncDisposable
 
     bool IFencing.IsDead(ulong rid) => rid == Volatile.Read(ref _deadRid);
 
-    bool IFencing.IsProvenDead(ulong rid) => false;
+    bool IFencing.IsDeadWithoutClaim(ulong rid) => false;
 
     // All nodes live in this process, so that whoever is to be cut off can do it himself.
     ValueTask<bool> IFencing.FenceAsync(FenceRequest request, CancellationToken cancellationToken)

@@ -2,8 +2,8 @@ using System;
 using System.Collections.Generic;
 using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc.Quorum;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Cluster.Runtime.Quorum;
 
 namespace ScoutFs.Service.Tests.Network;
 

@@ -4,7 +4,7 @@ using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Cluster.Sessions;
-using ScoutFs.Service.Clusters;
+using ScoutFs.Service.Changes;
 using ScoutFs.Testing.Linux;
 using ScoutFs.Volume.Format;
 

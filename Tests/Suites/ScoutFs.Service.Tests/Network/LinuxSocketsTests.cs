@@ -1,7 +1,7 @@
 using System.Collections.Generic;
 using System.Net.Sockets;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc.KernelPeers;
+using ScoutFs.Cluster.Runtime.KernelPeers;
 
 namespace ScoutFs.Service.Tests.Network;
 

@@ -4,7 +4,7 @@ using System.Linq;
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
-using ScoutFs.Cluster.Grpc.Transport;
+using ScoutFs.Cluster.Runtime.Transport;
 using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Service.Tests.Network;

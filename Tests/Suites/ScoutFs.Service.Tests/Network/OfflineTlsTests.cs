@@ -8,7 +8,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc.Security;
+using ScoutFs.Cluster.Runtime.Security;
 using ScoutFs.Hosting;
 using ScoutFs.Volume.Primitives;
 

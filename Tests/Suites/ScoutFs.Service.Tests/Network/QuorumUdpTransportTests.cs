@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc.KernelPeers;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Cluster.Runtime.KernelPeers;
 using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Service.Tests.Network;

@@ -1,5 +1,5 @@
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc.Security;
+using ScoutFs.Cluster.Runtime.Security;
 
 namespace ScoutFs.Service.Tests.Network;
 

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Nodes;

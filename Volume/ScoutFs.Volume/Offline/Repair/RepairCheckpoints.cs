@@ -28,12 +28,12 @@ internal sealed class RepairCheckpoints(
     public static ulong DigestOf(RepairOptions options, RepairDevices devices, SourceVolume source, DataDamage damage)
     {
         var state = new SavedState();
-        _ = state.Transfer(typeof(RepairCheckpoints).Module.ModuleVersionId);
-        _ = state.TransferAll(devices.Heads);
-        _ = state.TransferAll([devices.Super.Header.Fsid.Value, source.MaxSeq, source.Blocks.Digest]);
-        _ = state.TransferAll([options.MemoryBytes, devices.Data.SizeBytes, devices.Target!.SizeBytes]);
-        _ = state.TransferAll([options.KeepUnproven, options.AreDifferentCopies, damage.IsUnverified]);
-        _ = state.TransferAll(damage.Lost);
+        _ = state.SaveOrLoad(typeof(RepairCheckpoints).Module.ModuleVersionId);
+        _ = state.SaveOrLoadAll(devices.Heads);
+        _ = state.SaveOrLoadAll([devices.Super.Header.Fsid.Value, source.MaxSeq, source.Blocks.Digest]);
+        _ = state.SaveOrLoadAll([options.MemoryBytes, devices.Data.SizeBytes, devices.Target!.SizeBytes]);
+        _ = state.SaveOrLoadAll([options.KeepUnproven, options.AreDifferentCopies, damage.IsUnverified]);
+        _ = state.SaveOrLoadAll(damage.Lost);
         return Fnv1a.Hash64(state.Bytes.Span) | 1;
     }
 
@@ -53,7 +53,7 @@ internal sealed class RepairCheckpoints(
             }
 
             var state = new SavedState(bytes.WrittenMemory);
-            int[] slots = state.TransferAll<int>([]);
+            int[] slots = state.SaveOrLoadAll<int>([]);
             for (int i = 0; i < slots.Length; i++)
             {
                 context.Progress("resuming the interrupted repair", i, slots.Length);
@@ -78,7 +78,7 @@ internal sealed class RepairCheckpoints(
             return;
         var (head, state, own) = (new SavedState(), new SavedState(), new List<int>());
         await transfer(state);
-        _ = head.TransferAll(state.Slots);
+        _ = head.SaveOrLoadAll(state.Slots);
         byte[] bytes = [.. head.Bytes.Span, .. state.Bytes.Span];
         for (int at = (bytes.Length - 1) / PayloadBytes * PayloadBytes; at >= 0; at -= PayloadBytes)
         {

@@ -34,7 +34,7 @@ internal sealed class RepairSteps(
     {
         Reset();
         if (checkpoints is not null && await checkpoints.LoadAsync() is { } saved)
-            await TransferAsync(saved);
+            await SaveOrLoadAsync(saved);
         if (!_adoptsLeaves)
             await DropLeavesAsync();
         ulong deviceBlocks = (ulong)(devices.Data.SizeBytes / FormatConstants.SmallBlockBytes);
@@ -50,7 +50,7 @@ internal sealed class RepairSteps(
         {
             await steps[_doneCount++]();
             if (checkpoints is not null)
-                await checkpoints.SaveAsync(TransferAsync);
+                await checkpoints.SaveAsync(SaveOrLoadAsync);
         }
 
         return await WriteAsync(super, blocks);
@@ -65,14 +65,14 @@ internal sealed class RepairSteps(
         (_sweep, _names) = (new DataSweep(context, Records), new NameTree(context, Records));
     }
 
-    private async ValueTask TransferAsync(SavedState state)
+    private async ValueTask SaveOrLoadAsync(SavedState state)
     {
-        (_doneCount, _adoptsLeaves, _nextIno) = state.Transfer((_doneCount, _adoptsLeaves, _nextIno));
-        string notes = new(state.TransferAll(string.Join('\0', context.Notes)));
+        (_doneCount, _adoptsLeaves, _nextIno) = state.SaveOrLoad((_doneCount, _adoptsLeaves, _nextIno));
+        string notes = new(state.SaveOrLoadAll(string.Join('\0', context.Notes)));
         Array.ForEach(notes.Split('\0', StringSplitOptions.RemoveEmptyEntries), context.Note);
-        await Records.TransferAsync(state);
-        await _sweep.TransferAsync(state);
-        await _names.TransferAsync(state);
+        await Records.SaveOrLoadAsync(state);
+        await _sweep.SaveOrLoadAsync(state);
+        await _names.SaveOrLoadAsync(state);
     }
 
     private async ValueTask DropLeavesAsync()

@@ -100,10 +100,10 @@ internal sealed class DataSweep(RepairContext context, RebuildRecords records)
     }
 
     /// <summary>Saves or loads the result of <see cref="RunAsync"/>.</summary>
-    public ValueTask TransferAsync(SavedState state)
+    public ValueTask SaveOrLoadAsync(SavedState state)
     {
-        (FreeBlocks, TotalBlocks) = (state.Transfer(FreeBlocks), state.Transfer(TotalBlocks));
-        return FreeItems.TransferAsync(state);
+        (FreeBlocks, TotalBlocks) = (state.SaveOrLoad(FreeBlocks), state.SaveOrLoad(TotalBlocks));
+        return FreeItems.SaveOrLoadAsync(state);
     }
 
     private void AddFreeClaims(BtreeBlock leaf, ulong dataBlocks)

@@ -96,12 +96,12 @@ internal sealed class NameTree(RepairContext context, RebuildRecords records)
     }
 
     /// <summary>Saves or loads the result of <see cref="BuildAsync"/>.</summary>
-    public ValueTask TransferAsync(SavedState state)
+    public ValueTask SaveOrLoadAsync(SavedState state)
     {
-        _detached.UnionWith(state.TransferAll(_detached));
-        _lostAndFoundIno = state.Transfer(_lostAndFoundIno);
-        _lostAndFoundName = state.TransferAll(_lostAndFoundName);
-        return _parents.TransferAsync(state);
+        _detached.UnionWith(state.SaveOrLoadAll(_detached));
+        _lostAndFoundIno = state.SaveOrLoad(_lostAndFoundIno);
+        _lostAndFoundName = state.SaveOrLoadAll(_lostAndFoundName);
+        return _parents.SaveOrLoadAsync(state);
     }
 
     private static ulong ParentOf(ReadOnlySpan<byte> record) => record.IsEmpty ? 0 : Disk.Ref<ulong>(record);

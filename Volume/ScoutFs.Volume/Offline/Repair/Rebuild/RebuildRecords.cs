@@ -71,13 +71,13 @@ internal sealed class RebuildRecords(ScratchSpace scratch) : IDisposable
     public void Dispose() => Array.ForEach(Sorters, static sorter => sorter.Dispose());
 
     /// <summary>Saves or loads everything.</summary>
-    public async ValueTask TransferAsync(SavedState state)
+    public async ValueTask SaveOrLoadAsync(SavedState state)
     {
-        MaxIno = state.Transfer(MaxIno);
-        long newestSec = state.Transfer(NewestChange?.ToUnixTimeSeconds() ?? 0);
+        MaxIno = state.SaveOrLoad(MaxIno);
+        long newestSec = state.SaveOrLoad(NewestChange?.ToUnixTimeSeconds() ?? 0);
         NewestChange = newestSec > 0 ? DateTimeOffset.FromUnixTimeSeconds(newestSec) : null;
         foreach (var sorter in Sorters)
-            await sorter.TransferAsync(state);
+            await sorter.SaveOrLoadAsync(state);
     }
 
     /// <summary>Adds a fact about an inode.</summary>

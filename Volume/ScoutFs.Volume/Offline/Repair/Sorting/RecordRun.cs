@@ -50,11 +50,11 @@ internal sealed class RecordRun(ScratchSpace scratch)
     }
 
     /// <summary>Saves or loads a run that is flushed.</summary>
-    public async ValueTask TransferAsync(SavedState state)
+    public async ValueTask SaveOrLoadAsync(SavedState state)
     {
         for (int i = 0; i < _slots.Count; i++)
             state.Slots.Add(_slots[i] = await scratch.PinAsync(_slots[i]));
-        _slots = [.. state.TransferAll(_slots)];
+        _slots = [.. state.SaveOrLoadAll(_slots)];
     }
 
     /// <summary>Gives back all chunks.</summary>

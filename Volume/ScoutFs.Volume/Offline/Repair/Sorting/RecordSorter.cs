@@ -63,17 +63,17 @@ internal sealed class RecordSorter(ScratchSpace scratch) : IDisposable
     }
 
     /// <summary>Saves the records, or loads them into an empty sorter. More may be added afterward.</summary>
-    public async ValueTask TransferAsync(SavedState state)
+    public async ValueTask SaveOrLoadAsync(SavedState state)
     {
         // A later merge could not reuse the space of its pinned inputs.
         _ = await FinishAsync();
         _lastSpilled = new SortKey(ItemKey.Max, 0);
-        Count = state.Transfer(Count);
-        for (int i = 0, count = state.Transfer(_runs.Count); i < count; i++)
+        Count = state.SaveOrLoad(Count);
+        for (int i = 0, count = state.SaveOrLoad(_runs.Count); i < count; i++)
         {
             if (!state.IsSaving)
                 _runs.Add(new RecordRun(scratch));
-            await _runs[i].TransferAsync(state);
+            await _runs[i].SaveOrLoadAsync(state);
         }
     }
 

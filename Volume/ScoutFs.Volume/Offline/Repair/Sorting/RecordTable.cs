@@ -32,10 +32,10 @@ internal sealed class RecordTable(ScratchSpace scratch)
     }
 
     /// <summary>Saves or loads a table that is finished or empty.</summary>
-    public ValueTask TransferAsync(SavedState state)
+    public ValueTask SaveOrLoadAsync(SavedState state)
     {
-        _firstKeys = [.. state.TransferAll(_firstKeys)];
-        return _run.TransferAsync(state);
+        _firstKeys = [.. state.SaveOrLoadAll(_firstKeys)];
+        return _run.SaveOrLoadAsync(state);
     }
 
     /// <summary>Finds a record.</summary>

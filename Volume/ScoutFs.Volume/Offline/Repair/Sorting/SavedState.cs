@@ -22,7 +22,7 @@ internal sealed class SavedState(ReadOnlyMemory<byte>? saved = null)
     public List<int> Slots { get; } = [];
 
     /// <summary>Saves a value and returns it, or returns the saved one.</summary>
-    public T Transfer<T>(T value)
+    public T SaveOrLoad<T>(T value)
         where T : unmanaged
     {
         Copy(new Span<T>(ref value));
@@ -30,11 +30,11 @@ internal sealed class SavedState(ReadOnlyMemory<byte>? saved = null)
     }
 
     /// <summary>The same for many values.</summary>
-    public T[] TransferAll<T>(IEnumerable<T> values)
+    public T[] SaveOrLoadAll<T>(IEnumerable<T> values)
         where T : unmanaged
     {
         T[] all = [.. values];
-        Array.Resize(ref all, Transfer(all.Length));
+        Array.Resize(ref all, SaveOrLoad(all.Length));
         Copy(all.AsSpan());
         return all;
     }

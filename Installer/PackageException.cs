@@ -1,6 +1,0 @@
-using System;
-
-namespace ScoutFs.Installer;
-
-/// <summary>The installer cannot be built; the message says why and what to do.</summary>
-internal sealed class PackageException(string message) : Exception(message);
