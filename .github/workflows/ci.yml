@@ -37,23 +37,56 @@ jobs:
           BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
         run: |
           if git cat-file -e "$BASE^{commit}" 2>/dev/null; then tier=(--changed "$BASE"); else tier=(--all); fi
-          parts=$(.ci/run --plan "${tier[@]}" | jq -Rnc '[inputs]')
+          parts=$(.ci/run --plan "${tier[@]}" | jq -Rnc '[inputs] - ["build"]')
           echo "parts=$parts" >>"$GITHUB_OUTPUT"
 
+  # .ci/run needs Debian and root, with FUSE, loop devices and network namespaces.
+  build:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    container:
+      image: debian:13
+      options: --privileged --init --volume /dev:/dev
+    steps:
+      - run: apt-get update -q && apt-get install -q -y ca-certificates curl git libicu76 procps python3 zstd
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+      # A tar file keeps the hard links and modes.
+      - run: .ci/run precompile && tar --zstd -cf build.tar.zst artifacts/bin artifacts/obj artifacts/precompiled
+      - uses: actions/upload-artifact@v4
+        with:
+          name: build
+          path: build.tar.zst
+          compression-level: 0
+          retention-days: 1
+
+  # Advisories appear without a commit, so they fail only the nightly run.
+  audit:
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+      - run: dotnet restore ScoutFs.Windows.sln -p:NuGetAudit=true -p:NuGetAuditMode=all
+
   linux:
-    needs: plan
+    needs: [plan, build]
     strategy:
       fail-fast: false
       matrix:
         part: ${{ fromJSON(needs.plan.outputs.parts) }}
     runs-on: ubuntu-24.04
     timeout-minutes: 180
-    # .ci/run needs Debian and root, with FUSE, loop devices and network namespaces.
     container:
       image: debian:13
       options: --privileged --init --volume /dev:/dev
     steps:
-      - run: apt-get update -q && apt-get install -q -y ca-certificates curl git libicu76 procps python3
+      - run: apt-get update -q && apt-get install -q -y ca-certificates curl git libicu76 procps python3 zstd
       - uses: actions/checkout@v5
       - uses: actions/setup-dotnet@v5
         with:
@@ -62,7 +95,14 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - run: .ci/run ${{ matrix.part }}
+      - uses: actions/download-artifact@v5
+        with:
+          name: build
+      # With one time after that of the checkout, MSBuild takes all outputs for current.
+      - run: >
+          dotnet restore ScoutFs.Windows.sln && tar --zstd -xf build.tar.zst && rm build.tar.zst &&
+          find artifacts -exec touch -d "@$(date +%s)" {} +
+      - run: .ci/run --built ${{ matrix.part }}
       - uses: actions/upload-artifact@v4
         if: always()
         with:
