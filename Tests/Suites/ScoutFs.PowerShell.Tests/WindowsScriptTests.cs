@@ -16,7 +16,8 @@ internal sealed class WindowsScriptTests
     // The pages with PowerShell code.
     private const string Guides = """
         'tutorials/first-volume-windows', 'how-to/install-windows', 'how-to/monitor', 'how-to/prepare-disks',
-        'how-to/share-over-smb', 'how-to/use-powershell', 'tutorials/archive-on-windows'
+        'how-to/share-over-smb', 'how-to/use-powershell', 'tutorials/archive-on-windows',
+        'tutorials/three-node-cluster', 'how-to/use-the-console'
         """;
 
     // Commands that only Windows has.
