@@ -1,12 +1,15 @@
 using System;
 using System.CommandLine;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Sharing;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Verifying;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
@@ -135,6 +138,19 @@ internal static class VerifyCommand
         {
             await Console.Error.WriteLineAsync(fault);
             totals = totals.Add(new CheckTotals(Faults: 1));
+        }
+
+        foreach (ulong one in (await store.ListVolumesAsync(cancellationToken)).Union([number]))
+        {
+            var history = new LostHistory(store, one);
+            foreach (var found in await history.ListCurrentAsync(epoch, cancellationToken))
+            {
+                var loss = found with { IsAccepted = found.IsAccepted || acceptsLoss };
+                if (loss != found)
+                    await history.RecordAsync(loss, cancellationToken);
+                await Console.Error.WriteLineAsync((one == number ? "" : $"Volume {one:x16}: ") + loss.Message);
+                totals = totals.Add(new CheckTotals(Faults: loss.IsAccepted ? 0 : 1));
+            }
         }
 
         if (totals.Cold > 0)
