@@ -58,6 +58,11 @@ public static class InodeAccess
     public static bool Prepare(OperationContext context, in InodeHandle inode, bool changesData)
     {
         ulong seq = context.Transaction.ChangeSeq;
+
+        // Another mount has changed it in a younger transaction. Agents order the states of an inode by their seqs, and
+        // the leader has issued that of the lock after that change.
+        if (inode.Item.MetaSeq > seq && !context.RequireChangeSeq(inode.Lock.WriteSeq))
+            return false;
         if (inode.Item.MetaSeq != seq && !LockIndex(context, KeyType.MetaSeq, inode.Item.MetaSeq, seq))
             return false;
         return !changesData || !IsRegular(inode.Item) || inode.Item.DataSeq == seq

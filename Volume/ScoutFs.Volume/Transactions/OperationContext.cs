@@ -170,6 +170,22 @@ public sealed class OperationContext
         return result == HoldResult.Held;
     }
 
+    /// <summary>Ensures that changes get at least a seq that the leader has issued to this mount. If this returns
+    /// false, the attempt must return false, because it may have taken index locks for the old seq.</summary>
+    public bool RequireChangeSeq(ulong seq)
+    {
+        var transaction = _runner.Transaction;
+        if (seq <= transaction.ChangeSeq)
+            return true;
+        if (_runner.Thaw is { } thaw)
+            Need(thaw, releasesLocks: true);
+        else if (transaction.TryRaiseChangeSeq(seq))
+            Need(Restart.Instance, releasesLocks: false);
+        else
+            (_lacksCommit, _commitCount) = (true, transaction.CommitCount);
+        return false;
+    }
+
     /// <summary>Fails the operation before it has changed anything. The attempt must then return false.</summary>
     /// <remarks>Intended for corruption that is detected deep in the attempt's call stack.</remarks>
     public void Fail(FsError error) => _failure = error;
@@ -362,5 +378,12 @@ public sealed class OperationContext
             KeyZone.Orphan => 5,
             _ => 6,
         };
+    }
+
+    private sealed class Restart : IPrerequisite
+    {
+        public static Restart Instance { get; } = new();
+
+        public ValueTask<FsError> ResolveAsync(CancellationToken cancellationToken) => new(FsError.None);
     }
 }

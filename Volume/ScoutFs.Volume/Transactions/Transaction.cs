@@ -79,8 +79,8 @@ public sealed partial class Transaction : IDisposable
     /// <summary>Seq of the open transaction; 0 before the first.</summary>
     public ulong TransSeq { get; private set; }
 
-    /// <summary>The meta_seq and data_seq that changes get: the transaction's seq, or that of one of its checkpoints.
-    /// </summary>
+    /// <summary>The meta_seq and data_seq that changes get: the transaction's seq, or that of one of its checkpoints or
+    /// write locks.</summary>
     public ulong ChangeSeq { get; private set; }
 
     /// <summary>The mount ID (rid); 0 before the first transaction.</summary>

@@ -24,6 +24,24 @@ internal sealed class ClusterCheckpointTests
         Assert.That((await reader.GetAttributesAsync(ino, None)).Item.DataSeq.Value, Is.GreaterThan(seen));
     });
 
+    // With many transactions, the seqs are in different lock groups of the index.
+    [Test]
+    public void Write_InAnOlderTransactionThanTheLastChange_HasAGreaterSeq([Values(3, 1100)] int transactions) =>
+        Run(async (time, writer, other, ino) =>
+        {
+            for (int i = 0; i < transactions; i++)
+            {
+                _ = await writer.WriteAsync(ino, 0, new byte[1], true, false, None);
+                _ = await writer.SyncAsync(None);
+            }
+
+            var (_, before) = await writer.GetAttributesAsync(ino, None);
+            Assert.That((await other.WriteAsync(ino, 0, new byte[1], true, false, None)).Written, Is.EqualTo(1));
+            var (_, after) = await writer.GetAttributesAsync(ino, None);
+            Assert.That(after.MetaSeq.Value, Is.GreaterThan(before.MetaSeq.Value));
+            Assert.That(after.DataSeq.Value, Is.GreaterThan(before.DataSeq.Value));
+        });
+
     [Test]
     public void Handoffs_BesideAWriterUnderAnotherLock_RaiseSeqsAndDoNotStopIt() =>
         Run(async (time, writer, reader, ino) =>
