@@ -11,6 +11,7 @@ using ScoutFs.Archiver.Simulation.Scheduling;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Tape.Scsi;
+using ScoutFs.Testing.Archive;
 
 namespace ScoutFs.Archiver.Simulation.Hosts;
 

@@ -164,11 +164,7 @@ internal sealed class World
         var store = Site.Stores.First(store => store.Name == backup.Name);
         store.Flush();
         Damaged.Add((store, ""));
-        Guarantees.Damage(() =>
-        {
-            foreach (string key in store.Objects.Keys.Union(backup.Objects.Keys).ToList())
-                store.Replace(key, backup[key]);
-        });
+        Guarantees.Damage(() => store.Restore(backup));
 
         // The archive may have forgotten every volume but the first.
         Guarantees.Unannounced.UnionWith(Site.Volumes.Skip(1).Select(volume => volume.Id));

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using ScoutFs.Archiver.Simulation.Models;
+using ScoutFs.Testing.Archive;
 using Copy = ScoutFs.Archiver.Simulation.Oracles.ManualRecovery.Copy;
 
 namespace ScoutFs.Archiver.Simulation.Oracles;

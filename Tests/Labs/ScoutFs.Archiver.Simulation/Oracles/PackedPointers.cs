@@ -8,6 +8,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using ScoutFs.Archiver.Simulation.Models;
+using ScoutFs.Testing.Archive;
 
 namespace ScoutFs.Archiver.Simulation.Oracles;
 

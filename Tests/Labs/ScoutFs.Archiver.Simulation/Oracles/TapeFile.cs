@@ -9,6 +9,7 @@ using System.Text;
 using System.Text.Json;
 using ScoutFs.Archiver.Simulation.Devices;
 using ScoutFs.Archiver.Simulation.Models;
+using ScoutFs.Testing.Archive;
 
 namespace ScoutFs.Archiver.Simulation.Oracles;
 

@@ -7,6 +7,7 @@ using ScoutFs.Archiver.Simulation.Devices;
 using ScoutFs.Archiver.Simulation.Hosts;
 using ScoutFs.Archiver.Simulation.Models;
 using ScoutFs.Archiver.Simulation.Workloads;
+using ScoutFs.Testing.Archive;
 using static ScoutFs.Archiver.Simulation.TapeWorkloads.TapeAdministrator;
 
 namespace ScoutFs.Archiver.Simulation.TapeWorkloads;

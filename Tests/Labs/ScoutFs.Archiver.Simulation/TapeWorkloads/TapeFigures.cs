@@ -10,6 +10,7 @@ using ScoutFs.Archiver.Simulation.Hosts;
 using ScoutFs.Archiver.Simulation.Models;
 using ScoutFs.Archiver.TapeStores;
 using ScoutFs.Tape.Format;
+using ScoutFs.Testing.Archive;
 using static ScoutFs.Archiver.Simulation.TapeWorkloads.TapeAdministrator;
 
 namespace ScoutFs.Archiver.Simulation.TapeWorkloads;

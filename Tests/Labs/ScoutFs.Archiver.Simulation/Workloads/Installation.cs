@@ -4,6 +4,7 @@ using System.Linq;
 using System.Text;
 using ScoutFs.Archiver.Simulation.Hosts;
 using ScoutFs.Archiver.Simulation.Models;
+using ScoutFs.Testing.Archive;
 
 namespace ScoutFs.Archiver.Simulation.Workloads;
 

@@ -71,7 +71,7 @@ internal sealed class ColdStoreTests(bool hasContainers)
         Assert.That(await site.ReleaseAsync(), Is.Zero);
         Assert.That(disk.Restores, Has.Count.EqualTo(hasContainers ? 1 : 2));
 
-        (disk.IsTiered, disk.Opening) = (false, _ => { });
+        disk.IsTiered = false;
         Assert.That(await site.ReleaseAsync(), Is.EqualTo(2));
         site.Volume.Delete(13);
         site.Volume.Delete(14);

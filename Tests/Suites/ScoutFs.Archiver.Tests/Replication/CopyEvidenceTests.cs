@@ -149,7 +149,7 @@ internal sealed class CopyEvidenceTests(bool hasContainers)
 
         Assert.That(await _site.CommandAsync("verify --cold"), Is.EqualTo(1));
         Assert.That(Bucket.Restores, Has.Count.EqualTo(hasContainers ? 1 : 3));
-        Bucket.Opening = _ => { };
+        Bucket.IsTiered = true;
         Assert.That(await _site.CommandAsync("verify --cold"), Is.Zero);
         Assert.That((await ScrubState.ReadAsync(Bucket, SimulatedVolume.Fsid, default)).Unverified, Is.Zero);
 

@@ -2,24 +2,24 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
-using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
+using ScoutFs.Testing.Archive;
 
 namespace ScoutFs.Archiver.Tests.Simulated;
 
-/// <summary>A store in memory. From any call on all of them can be told to fail, as when the program dies.</summary>
-internal sealed class SimulatedStore : IObjectStore
+/// <summary>A thread-safe store in memory, with hooks. Each call takes effect at once.</summary>
+internal sealed class SimulatedStore() : StoreClient(new Model())
 {
+    // Versions differ among stores, so that evidence from one store is not valid in its copy.
+    private static int _lastVersion;
+
     private readonly Lock _mutex = new();
-    private readonly ConditionalWeakTable<byte[], string> _versions = [];
-    private readonly SortedDictionary<string, byte[]> _objects = new(StringComparer.Ordinal);
+    private BlobTier _dataTier;
 
-    public string Name => "memory";
-
-    /// <summary>Calls that still work; then each fails.</summary>
+    /// <summary>Calls that still work; then each fails, as when the program dies.</summary>
     public int CallsLeft { get; set; } = int.MaxValue;
 
     /// <summary>Decides by its key whether a complete object is stored. It may throw.</summary>
@@ -31,18 +31,16 @@ internal sealed class SimulatedStore : IObjectStore
     /// <summary>Keys whose restore was requested, once for each request.</summary>
     public List<string> Restores { get; } = [];
 
-    /// <summary>Longer objects are refused.</summary>
-    public long MaxObjectBytes { get; set; } = long.MaxValue;
+    public long MaxObjectBytes { get => Store.MaxObjectBytes; set => Store.MaxObjectBytes = value; }
 
-    /// <summary>Writes beyond this total fail for lack of space.</summary>
-    public long Capacity { get; set; } = long.MaxValue;
+    public long? Capacity { get => Store.CapacityBytes; set => Store.CapacityBytes = value; }
 
-    public long UsedBytes => _objects.Values.Sum(bytes => bytes.LongLength);
+    public long UsedBytes => Store.UsedBytes;
 
-    /// <summary>All objects report a storage class in which reads are costly.</summary>
-    public bool IsTiered { get; set; }
+    /// <summary>Moves all file data to a readable class in which reads are costly, or to the normal one.</summary>
+    public bool IsTiered { set => MoveData(value ? BlobTier.Cold : BlobTier.Hot); }
 
-    public bool IsChecksummed { get; set; }
+    public bool IsChecksummed { set => Store.IsBucket = value; }
 
     public bool HidesVersions { get; set; }
 
@@ -54,177 +52,107 @@ internal sealed class SimulatedStore : IObjectStore
 
     public bool DeniesDeleting { get; set; }
 
-    public IReadOnlyDictionary<string, byte[]> Objects => _objects;
+    /// <summary>The current objects, by ascending key. A change within an array is silent damage.</summary>
+    public IReadOnlyDictionary<string, byte[]> Objects => ((Model)Store).Bytes;
 
-    public IObjectWriter Create(string key, long expectedBytes) => new Writer(this, key);
+    // Time stands still, so a restore never ends by itself.
+    protected override DateTimeOffset Now => default;
 
     public static implicit operator ArchiveView(SimulatedStore store) => store.AsArchive();
-
-    public Task<Stream> OpenAsync(string key, long offset, long? length, CancellationToken cancellationToken)
-    {
-        lock (_mutex)
-        {
-            Count();
-            Opening(key);
-            if (!_objects.TryGetValue(key, out byte[]? bytes))
-                throw new StoreException($"There is no {key}.", isMissing: true);
-            int end = length is { } limit ? (int)Math.Min(offset + limit, bytes.Length) : bytes.Length;
-            if (StoreKeys.IsOfContents(key))
-                Downloads.Add(end - (int)offset);
-            return Task.FromResult<Stream>(new MemoryStream(bytes[Math.Min((int)offset, end)..end], writable: false));
-        }
-    }
-
-    public Task<long?> FindLengthAsync(string key, CancellationToken cancellationToken)
-    {
-        lock (_mutex)
-        {
-            Count();
-            return Task.FromResult<long?>(_objects.TryGetValue(key, out byte[]? bytes) ? bytes.Length : null);
-        }
-    }
-
-    public async IAsyncEnumerable<StoredObject> ListAsync(
-        string folder, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        List<StoredObject> found;
-        lock (_mutex)
-        {
-            Count();
-            found = [.. _objects.Where(item => item.Key.StartsWith(folder, StringComparison.Ordinal))
-                .Select(item => new StoredObject(item.Key, item.Value.Length))];
-        }
-
-        foreach (var item in found)
-            yield return item;
-        await Task.CompletedTask;
-    }
-
-    public Task DeleteAsync(string key, CancellationToken cancellationToken)
-    {
-        lock (_mutex)
-        {
-            Count();
-            if (DeniesDeleting)
-                throw new StoreException("Access denied.") { IsDenied = true };
-            _ = _objects.Remove(key);
-        }
-
-        return Task.CompletedTask;
-    }
-
-    public Task RequireAvailableAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    // Each write has an array of its own, so damage within that array is silent. Some tests write no mark.
-    public Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken)
-    {
-        lock (_mutex)
-        {
-            Count();
-            if ((_objects.GetValueOrDefault(key) ?? (key == StoreMark.Key ? [] : null)) is not { } bytes)
-                return Task.FromResult<Assessment?>(null);
-            string? fault = Expires(key) ? BucketRule.DescribeExpiry("old", key) : null;
-            string? version = HidesVersions ? null : _versions.GetValue(bytes, _ => $"{Guid.NewGuid():n}");
-            return Task.FromResult<Assessment?>(new(bytes.Length, version, fault)
-            {
-                IsCold = IsTiered && StoreKeys.IsOfContents(key),
-                IsChecksummed = IsChecksummed,
-                IsExpiring = fault is not null,
-            });
-        }
-    }
-
-    public Task RequestRestoreAsync(string key, CancellationToken cancellationToken)
-    {
-        lock (_mutex)
-            Restores.Add(key);
-        return Task.CompletedTask;
-    }
-
-    public Task DropUnfinishedAsync(DateTime before, CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task FlushAsync(CancellationToken cancellationToken)
-    {
-        lock (_mutex)
-            Count();
-        return Task.CompletedTask;
-    }
 
     /// <summary>Returns what restores the objects of now, as a backup does.</summary>
     public Action TakeBackup()
     {
-        var backup = _objects.ToDictionary();
+        StoreModel backup;
+        lock (_mutex)
+            backup = Store.Copy();
         return () =>
         {
             lock (_mutex)
             {
-                _objects.Clear();
-                foreach (var (key, bytes) in backup)
-                    _objects[key] = bytes;
+                Store.Restore(backup);
+                MoveData(_dataTier);
             }
         };
     }
 
     /// <summary>Moves all file data to a class that needs a restore.</summary>
-    public void Freeze()
-    {
-        IsTiered = true;
-        Opening = key =>
-        {
-            if (StoreKeys.IsOfContents(key) && _objects.ContainsKey(key))
-                throw new StoreException("InvalidObjectState.") { IsCold = true };
-        };
-    }
+    public void Freeze() => MoveData(BlobTier.Archive);
 
     public void Damage(string key)
     {
         lock (_mutex)
-            _objects[key][0] ^= 1;
+            Objects[key][0] ^= 1;
     }
 
-    public void Dispose()
+    protected override Task<T> AdmitAsync<T>(string verb, string key, Func<T> call)
     {
-        // Nothing is open.
-    }
-
-    private void Count()
-    {
-        if (CallsLeft-- <= 0)
-            throw new StoreException("The store is away.");
-    }
-
-    private sealed class Writer(SimulatedStore store, string key) : IObjectWriter
-    {
-        private readonly MemoryStream _bytes = new();
-
-        public ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+        lock (_mutex)
         {
-            _bytes.Write(bytes.Span);
-            return ValueTask.CompletedTask;
+            if (verb != "probe" && CallsLeft-- <= 0)
+                throw new StoreException("The store is away.");
+            if (verb == "delete" && DeniesDeleting)
+                throw new StoreException("Access denied.") { IsDenied = true };
+            if (verb == "read")
+                Opening(key);
+            return Task.FromResult(call());
         }
+    }
 
-        public Task CompleteAsync(CancellationToken cancellationToken) => Task.FromResult(Publish(mayReplace: true));
+    protected override SimObject NewObject(string key, byte[] bytes) =>
+        new(bytes, 0) { Version = Interlocked.Increment(ref _lastVersion) };
 
-        public Task<bool> TryCompleteNewAsync(CancellationToken cancellationToken) =>
-            Task.FromResult(Publish(mayReplace: false));
+    protected override bool WillExpire(string key) => Expires(key);
 
-        public ValueTask DisposeAsync() => _bytes.DisposeAsync();
+    // Some tests write no mark.
+    protected override Assessment? Assess(string key, SimObject? found)
+    {
+        var assessment = base.Assess(key, found ?? (key == StoreMark.Key ? new SimObject([], 0) : null));
+        return HidesVersions && assessment is not null ? assessment with { Version = null } : assessment;
+    }
 
-        private bool Publish(bool mayReplace)
+    protected override Stream Open(string key, SimObject found, int start, int end)
+    {
+        if (StoreKeys.IsOfContents(key))
+            Downloads.Add(end - start);
+        return base.Open(key, found, start, end);
+    }
+
+    protected override void Write(string key, SimObject? value)
+    {
+        if (value is null || Accepts(key))
+            base.Write(key, value);
+        if (value is not null && _dataTier != BlobTier.Hot && StoreKeys.IsOfContents(key))
+            SetTier(value, _dataTier, Now);
+    }
+
+    protected override void RequestRestore(string key)
+    {
+        Restores.Add(key);
+        base.RequestRestore(key);
+    }
+
+    private void MoveData(BlobTier tier)
+    {
+        lock (_mutex)
         {
-            lock (store._mutex)
-            {
-                store.Count();
-                if (_bytes.Length > store.MaxObjectBytes)
-                    throw new StoreException("EntityTooLarge.") { IsTooLarge = true };
-                if (store.Capacity < long.MaxValue && store.UsedBytes + _bytes.Length > store.Capacity)
-                    throw new StoreException("No space left.") { IsFull = true };
-                if (!mayReplace && store._objects.ContainsKey(key))
-                    return false;
-                if (store.Accepts(key))
-                    store._objects[key] = _bytes.ToArray();
-                return true;
-            }
+            (_dataTier, Store.Tiers) = (tier, []);
+            foreach (var (_, found) in Store.Objects.Where(one => tier != default && StoreKeys.IsOfContents(one.Key)))
+                SetTier(found, tier, Now);
+        }
+    }
+
+    private sealed class Model() : StoreModel("memory")
+    {
+        public SortedDictionary<string, byte[]> Bytes { get; } = new(StringComparer.Ordinal);
+
+        public override void Replace(string key, SimObject? value)
+        {
+            base.Replace(key, value);
+            if (value is null)
+                _ = Bytes.Remove(key);
+            else
+                Bytes[key] = value.Stored;
         }
     }
 }

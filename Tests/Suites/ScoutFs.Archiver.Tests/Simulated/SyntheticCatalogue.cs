@@ -57,14 +57,13 @@ internal sealed class SyntheticCatalogue : ForwardingStore
     public override async Task<Stream> OpenAsync(
         string key, long offset, long? length, CancellationToken cancellationToken)
     {
-        var stream = await base.OpenAsync(key, offset, length, cancellationToken);
+        await using var stored = await base.OpenAsync(key, offset, length, cancellationToken);
+        var stream = new MemoryStream();
         if (_parts.TryGetValue(key, out var part))
-        {
-            await stream.DisposeAsync();
-            stream = new MemoryStream(Read(part.Value, offset, length ?? PartName.Of(key).Bytes!.Value));
-        }
-
-        Cost = Cost with { Bytes = Cost.Bytes + stream.Length };
+            stream.Write(Read(part.Value, offset, length ?? PartName.Of(key).Bytes!.Value));
+        else
+            await stored.CopyToAsync(stream, cancellationToken);
+        (Cost, stream.Position) = (Cost with { Bytes = Cost.Bytes + stream.Length }, 0);
         return stream;
     }
 

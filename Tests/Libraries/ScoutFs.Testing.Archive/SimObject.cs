@@ -1,6 +1,6 @@
 using System;
 
-namespace ScoutFs.Archiver.Simulation.Models;
+namespace ScoutFs.Testing.Archive;
 
 /// <summary>One write of an object. Immutable.</summary>
 /// <param name="bytes">What the medium has.</param>

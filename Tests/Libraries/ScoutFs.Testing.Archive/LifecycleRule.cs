@@ -1,6 +1,6 @@
 using System;
 
-namespace ScoutFs.Archiver.Simulation.Models;
+namespace ScoutFs.Testing.Archive;
 
 /// <summary>A rule of a bucket that deletes current objects, or else moves them to a class that needs a restore.
 /// </summary>
