@@ -7,6 +7,7 @@ using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Simulation.Models;
 using ScoutFs.Archiver.Simulation.Oracles;
 using ScoutFs.Archiver.Simulation.Scheduling;
+using ScoutFs.Testing.Archive;
 
 namespace ScoutFs.Archiver.Simulation.Hosts;
 

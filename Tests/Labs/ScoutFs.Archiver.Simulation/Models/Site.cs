@@ -4,6 +4,7 @@ using System.Linq;
 using System.Security.Cryptography;
 using ScoutFs.Archiver.Simulation.Scheduling;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Testing.Archive;
 
 namespace ScoutFs.Archiver.Simulation.Models;
 
@@ -35,9 +36,14 @@ internal sealed class Site(Scheduler scheduler)
         Secrets = new() { Files = Secrets.Files },
     };
 
+    /// <summary>Data that no other write has.</summary>
     public Content NewContent(int length, bool hasHole = false)
     {
-        var content = new Content(Contents.Count, length, hasHole, Scheduler.Choices);
+        byte[] bytes = new byte[length];
+        Scheduler.Choices.Fill(bytes);
+        if (hasHole)
+            bytes.AsSpan(Content.BlockBytes, Content.BlockBytes).Clear();
+        var content = new Content(bytes, holes: hasHole ? 0b10 : 0, Contents.Count);
         Contents[Convert.ToHexStringLower(SHA256.HashData(content.Bytes))] = content;
         Contents[Convert.ToHexStringLower(SHA256.HashData(content.Packed))] = content;
         return content;

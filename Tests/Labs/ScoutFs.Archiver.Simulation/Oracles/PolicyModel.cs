@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using ScoutFs.Archiver.Simulation.Hosts;
 using ScoutFs.Archiver.Simulation.Models;
+using ScoutFs.Testing.Archive;
 
 namespace ScoutFs.Archiver.Simulation.Oracles;
 

@@ -5,6 +5,7 @@ using System.Text.Json;
 using ScoutFs.Archiver.Simulation.Devices;
 using ScoutFs.Archiver.Simulation.Models;
 using ScoutFs.Archiver.Simulation.Scheduling;
+using ScoutFs.Testing.Archive;
 
 namespace ScoutFs.Archiver.Simulation.Oracles;
 

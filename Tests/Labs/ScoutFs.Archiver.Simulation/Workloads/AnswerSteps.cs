@@ -2,6 +2,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Simulation.Hosts;
 using ScoutFs.Archiver.Simulation.Models;
 using ScoutFs.Archiver.Simulation.Scheduling;
+using ScoutFs.Testing.Archive;
 
 namespace ScoutFs.Archiver.Simulation.Workloads;
 

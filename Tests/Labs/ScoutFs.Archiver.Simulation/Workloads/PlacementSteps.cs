@@ -6,6 +6,7 @@ using ScoutFs.Archiver.Simulation.Hosts;
 using ScoutFs.Archiver.Simulation.Models;
 using ScoutFs.Archiver.Simulation.Oracles;
 using ScoutFs.Archiver.Simulation.Scheduling;
+using ScoutFs.Testing.Archive;
 
 namespace ScoutFs.Archiver.Simulation.Workloads;
 

@@ -6,6 +6,7 @@ using ScoutFs.Archiver.Simulation.Hosts;
 using ScoutFs.Archiver.Simulation.Models;
 using ScoutFs.Archiver.Simulation.Oracles;
 using ScoutFs.Archiver.Simulation.Scheduling;
+using ScoutFs.Testing.Archive;
 
 namespace ScoutFs.Archiver.Simulation.Workloads;
 
@@ -147,7 +148,7 @@ internal static class Requests
     // An online file with a borrowed tag is a change that has yet to be archived.
     private static IEnumerable<string> ListBadCopies(Invocation command) =>
         from file in command.Volume.Files
-        let copy = file is { Tag.IsBorrowed: true, Offline: 0 } ? null : file.Tag?.Copy
+        let copy = file is { Tag.IsBorrowed: true, Offline.IsZero: true } ? null : file.Tag?.Copy
         where command.RanAlone && copy?.Version == file.State.DataVersion
             && !command.World.Guarantees.IsExcused(file.Content!)
         from store in command.World.Site.Stores
@@ -157,6 +158,7 @@ internal static class Requests
         select $"{store.Name} has no intact {copy.Key} for inode {file.Ino}";
 
     private static IEnumerable<string> ListKnownProblems(Invocation status) => status.Volume.Problems
+        .Select(problem => problem.Message)
         .Concat(status.World.Site.Stores.Where(store => store.IsDown).Select(store => $"{store.Name} is down"))
         .Concat(
             from store in status.World.Site.Stores

@@ -141,7 +141,7 @@ internal sealed partial class SeededRun
                 store.CapacityBytes = store.UsedBytes + Choices.Pick(0, 0, 300, 6000);
                 break;
             default:
-                VolumeOf(node).Problems = ["A metadata block is corrupt."];
+                VolumeOf(node).Problems = [new("mount", "A metadata block is corrupt.")];
                 _ = await node.Status().RunAsync(world);
                 VolumeOf(node).Problems = [];
                 break;

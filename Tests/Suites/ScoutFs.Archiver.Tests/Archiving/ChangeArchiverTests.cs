@@ -65,7 +65,7 @@ internal sealed class ChangeArchiverTests
         await archive.ArchiveAsync();
         await archive.ArchiveAsync();
         string[] objects = [.. archive.KeysIn("contents"), .. archive.KeysIn("catalogue")];
-        archive.Volume.Damaged.Add(10);
+        archive.Volume.SetDamaged(10, true);
         archive.Volume.Overwrite(10, [0, 0, 0]);
 
         await archive.ArchiveAsync();
@@ -73,7 +73,7 @@ internal sealed class ChangeArchiverTests
         Assert.That(archive.KeysIn("contents").Concat(archive.KeysIn("catalogue")), Is.EqualTo(objects));
         Assert.That(archive.Positions.ListFailed().Keys, Is.EqualTo(new ulong[] { 10 }));
 
-        archive.Volume.Damaged.Clear();
+        archive.Volume.SetDamaged(10, false);
         archive.Volume.SetMode(10, 0x8180);
         await archive.ArchiveAsync();
         Assert.That(archive.KeysIn("contents"), Has.Length.EqualTo(2));
@@ -85,18 +85,23 @@ internal sealed class ChangeArchiverTests
         var archive = new SimulatedArchive();
         archive.Volume.Write(10, "film", Bytes(1, 100));
         await archive.ArchiveAsync();
-        archive.Volume.Damaged.Add(10);
+        archive.Volume.SetDamaged(10, true);
 
         Assert.That(await archive.ReleaseAsync(), Is.Zero);
 
-        archive.Volume.Damaged.Clear();
+        archive.Volume.SetDamaged(10, false);
         Assert.That(await archive.ReleaseAsync(), Is.EqualTo(1));
     }
 
     [Test]
     public async Task Change_SeenAgainAfterItsTag_CostsNoCopyAndNoRecord()
     {
+        // The pass of the first file marks its directory, and the next one records that change.
         var archive = new SimulatedArchive();
+        archive.Volume.Write(9, "first", [1]);
+        await archive.ArchiveAsync();
+        await archive.ArchiveAsync();
+        int listed = archive.Volume.CountListed;
         for (ulong ino = 10; ino < 20; ino++)
             archive.Volume.Write(ino, $"file{ino}", Bytes((int)ino, 100));
         await archive.ArchiveAsync();
@@ -106,7 +111,7 @@ internal sealed class ChangeArchiverTests
         Assert.That(archive.Store.Objects.Keys, Is.EqualTo(objects));
 
         // Each of ten was read once as changed and once as tagged.
-        Assert.That(archive.Volume.CountListed, Is.EqualTo(20));
+        Assert.That(archive.Volume.CountListed - listed, Is.EqualTo(20));
     }
 
     [Test]
@@ -119,7 +124,7 @@ internal sealed class ChangeArchiverTests
         await archive.ArchiveAsync();
         int found = archive.Volume.CountFound;
         int listed = archive.Volume.CountListed;
-        for (ulong ino = 1; ino <= 5; ino++)
+        for (ulong ino = 2; ino <= 6; ino++)
             archive.Volume.Write(ino, "new", Bytes((int)ino, 10));
         await archive.ArchiveAsync();
         await archive.ArchiveAsync();

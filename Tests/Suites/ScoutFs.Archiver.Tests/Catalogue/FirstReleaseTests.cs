@@ -54,6 +54,7 @@ internal sealed class FirstReleaseTests
         Assert.That(records["plain"].Xattrs!["user.note"], Is.EqualTo("kept"u8.ToArray()));
         Assert.That(records["link"].Target, Is.EqualTo("dir/plain"));
 
+        archive.Volume.SetRoot(records[""]);
         var check = new ArchiveCheck(
             archive.Volume, archive.Store, fsid, archive.Archive, archive.Said.Add, archive.Time);
         await check.RunAsync(archive.Positions, None);
@@ -102,11 +103,13 @@ internal sealed class FirstReleaseTests
         Assert.That((await StoreMark.ReadAsync(archive.Store, None)).Format, Is.EqualTo(isRunning ? 1 : 5));
     }
 
+    // By name. That of the root is empty.
     private static async Task<Dictionary<string, InodeRecord>> ReadAsync(SimulatedArchive archive, ulong fsid)
     {
         var parts = await CatalogueReader.ListAsync(archive.Store, fsid, None);
         var inodes = await CatalogueReader.ReadInodesAsync(archive.Store, parts, skip: null, None).ToListAsync();
-        return inodes.SelectMany(all => all[^1].Links, (all, link) => (link.Name, all[^1])).ToDictionary();
+        return inodes.SelectMany(all => all[^1].Links, (all, link) => (link.Name, all[^1]))
+            .Append(("", inodes.Single(all => all[0].Ino == SimulatedVolume.RootIno)[^1])).ToDictionary();
     }
 
     private static async Task<SimulatedArchive> LoadAsync()

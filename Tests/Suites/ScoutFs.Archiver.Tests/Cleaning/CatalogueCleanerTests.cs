@@ -159,6 +159,7 @@ internal sealed class CatalogueCleanerTests
     private static async Task<InodeRecord?> FindLastAsync(SimulatedArchive archive)
     {
         var parts = await CatalogueReader.ListAsync(archive.Store, SimulatedVolume.Fsid, CancellationToken.None);
-        return await CatalogueReader.ReadAsync(archive.Store, parts, null, CancellationToken.None).LastOrDefaultAsync();
+        return await CatalogueReader.ReadAsync(archive.Store, parts, null, CancellationToken.None)
+            .LastOrDefaultAsync(record => record.Ino != SimulatedVolume.RootIno);
     }
 }

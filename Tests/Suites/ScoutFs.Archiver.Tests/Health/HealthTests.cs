@@ -132,7 +132,7 @@ internal sealed class HealthTests
     [Test]
     public async Task File_Marked_IsUnhealthyBeforeAnArchiverReachesIt()
     {
-        _ = _site.Volume.Damaged.Add(10);
+        _site.Volume.SetDamaged(10, true);
         Assert.That(await ListProblemsAsync(), Has.One.Contain("1 files are marked as damaged"));
     }
 

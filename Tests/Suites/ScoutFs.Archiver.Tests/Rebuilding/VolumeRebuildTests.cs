@@ -121,7 +121,7 @@ internal sealed class VolumeRebuildTests
     public async Task Describe_OfAFileThatARepairMarked_SaysThatItsCopyIsFromBefore()
     {
         await _lost.ArchiveAsync();
-        _ = _lost.Volume.Damaged.Add(10);
+        _lost.Volume.SetDamaged(10, true);
         _lost.Volume.Write(10, "file", [9]);
         await _lost.ArchiveAsync();
         await new MoverGroup(_lost.Store, SimulatedVolume.Fsid, "one", _lost.Time).BeatAsync(_lost.Positions, None);

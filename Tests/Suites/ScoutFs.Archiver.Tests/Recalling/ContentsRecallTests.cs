@@ -59,7 +59,6 @@ internal sealed class ContentsRecallTests
     public void ReleaseAgain()
     {
         _releaseAgain();
-        Volume.Waiting.Clear();
         _store = new GatedStore(_archive.Store);
     }
 
@@ -116,8 +115,8 @@ internal sealed class ContentsRecallTests
     public async Task SmallFile_BehindALargeOneInTheOnlySlot_IsRecalled([Values] bool isWrite, CancellationToken end)
     {
         _store.BeforeRead = (_, offset) => offset > 0 ? new TaskCompletionSource().Task : Task.CompletedTask;
-        Volume.Waiting.Add(new WaitingProgram(Large, 0, "cp", 1) { IsWrite = isWrite });
-        Volume.Waiting.Add(new WaitingProgram(Small, 0, "cp", 2));
+        Volume.BeginWait(new WaitingProgram(Large, 0, "cp", 1) { IsWrite = isWrite });
+        Volume.BeginWait(new WaitingProgram(Small, 0, "cp", 2));
         using var server = new RecallServer(
             Volume, new RecallSettings(1, 1, [], []), Contents, _archive.Report, _archive.Time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(end);

@@ -42,7 +42,7 @@ internal sealed class RecallServerTests
     {
         var archive = await MakeReleasedAsync();
         var explained = archive.Volume.Explained;
-        archive.Volume.Waiting.RemoveAt(1);
+        archive.Volume.EndWaits(11);
         archive.Store.CallsLeft = 0;
         await ServeAsync(archive, () =>
         {
@@ -72,8 +72,8 @@ internal sealed class RecallServerTests
         archive.Volume.Write(11, "second", [4]);
         await archive.ArchiveAsync();
         Assert.That(await archive.ReleaseAsync(), Is.EqualTo(2));
-        archive.Volume.Waiting.Add(new WaitingProgram(10, 0, "cat", 1));
-        archive.Volume.Waiting.Add(new WaitingProgram(11, 0, "cat", 2));
+        archive.Volume.BeginWait(new WaitingProgram(10, 0, "cat", 1));
+        archive.Volume.BeginWait(new WaitingProgram(11, 0, "cat", 2));
         return archive;
     }
 

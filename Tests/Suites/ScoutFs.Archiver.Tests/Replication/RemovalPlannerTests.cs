@@ -131,7 +131,7 @@ internal sealed class RemovalPlannerTests
         var heir = new SimulatedVolume { CommitsByItself = true, OwnFsid = 0xdef000000 };
         Assert.That(site.Said, Has.Some.Contain("may be missing"));
         Assert.That(await site.CommandAsync("rebuild /mnt --at 2026-01-01T00:30Z", heir), Is.EqualTo(1));
-        Assert.That(heir.Inodes.Count(), Is.EqualTo(4));
+        Assert.That(heir.Inodes.Count(), Is.EqualTo(3));
     }
 
     [Test]

@@ -39,7 +39,7 @@ internal sealed class SurvivingStoreTests
         Assert.That(await RebuildMark.IsInProgressAsync(store, NewNumber, None));
         volume.SettingAttributes = _ => { };
         await RebuildAsync();
-        Assert.That(volume.Inodes.Count(), Is.EqualTo(4));
+        Assert.That(volume.Inodes.Count(), Is.EqualTo(3));
 
         disk.Accepts = _ => true;
         await DeferredObjects.DeliverAsync(volume, disk, None);

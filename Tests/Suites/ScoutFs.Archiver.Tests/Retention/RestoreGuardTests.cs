@@ -126,7 +126,13 @@ internal sealed class RestoreGuardTests(bool hasContainers)
         var guard = new RestoreGuard(_site.Volume, _site.Contents.Store, Fsid, Fsid, _site.Time);
         var restorer = new InodeRestorer(_site.Volume, _site.Contents) { IsBorrowing = true };
 
-        // File 10 exists, and is reported.
+        // A program moves file 10 into the new tree first, so its name is in use. That is reported.
+        _site.Volume.Creating = (directory, name) =>
+        {
+            if (name == "file10")
+                _site.Volume.Rename(10, name, directory);
+            return Task.CompletedTask;
+        };
         var restore = new TreeRestore(_site.Volume, restorer, now: 0, (_, _) => { });
         return guard.RunAsync(isTree ? RestoreTreeAsync : RestoreFileAsync, None);
 

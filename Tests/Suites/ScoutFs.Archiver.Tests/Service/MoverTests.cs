@@ -277,7 +277,7 @@ internal sealed class MoverTests
     public async Task Records_WithQuotaRulesAndAtime_KeepBoth()
     {
         var archive = await BeginAsync();
-        archive.Volume.QuotaRules.Add("1 1 4096 0 2 1000 1 0 0 0 0 7 0");
+        archive.Volume.QuotaRules = ["1 1 4096 0 2 1000 1 0 0 0 0 7 0"];
         archive.Volume.Access(10, DateTimeOffset.FromUnixTimeSeconds(77));
         archive.Volume.Rename(10, "renamed");
         await RunOnceAsync(archive);
@@ -324,7 +324,7 @@ internal sealed class MoverTests
         archive.Archive = archive.Archive with { Quiet = TimeSpan.FromHours(1) };
         archive.Release = archive.Release with { MinAge = TimeSpan.FromDays(1), EmergencyPercent = 97 };
         for (ulong ino = 10; ino <= 12; ino++)
-            archive.Volume.Waiting.Add(new WaitingProgram(ino, 0, "cat", (long)ino));
+            archive.Volume.BeginWait(new WaitingProgram(ino, 0, "cat", (long)ino));
 
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using var mover = MakeMover(archive, archive.Time);
@@ -350,7 +350,7 @@ internal sealed class MoverTests
         (archive.Volume.TotalBlocks, archive.Volume.CanFillUp) = (1, true);
         archive.Archive = archive.Archive with { Quiet = TimeSpan.FromHours(1) };
         archive.Release = archive.Release with { MinAge = TimeSpan.FromDays(1), EmergencyPercent = 97 };
-        archive.Volume.Waiting.Add(new WaitingProgram(10, 4096, "cat", 0));
+        archive.Volume.BeginWait(new WaitingProgram(10, 4096, "cat", 0));
 
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using var mover = MakeMover(archive, archive.Time);
@@ -371,7 +371,7 @@ internal sealed class MoverTests
     {
         var archive = await BeginPartlyRecalledAsync(totalBlocks, cancellationToken);
         _ = await archive.Volume.SetPinsAsync([11], true, cancellationToken);
-        archive.Volume.Waiting.Add(new WaitingProgram(10, 4096, "sh", 0) { IsWrite = isWrite, IsResize = !isWrite });
+        archive.Volume.BeginWait(new WaitingProgram(10, 4096, "sh", 0) { IsWrite = isWrite, IsResize = !isWrite });
         await RunUntilAsync(archive, () => HasRecallEndedAsync(archive), cancellationToken);
         Assert.That(archive.Volume.LastErrno, Is.EqualTo(28));
         Assert.That(archive.Said, Has.One.Contain("does not fit on the volume"));
@@ -382,7 +382,7 @@ internal sealed class MoverTests
     public async Task Recall_ForAWriteOnAFullVolume_ReleasesOnlyOtherFiles(CancellationToken cancellationToken)
     {
         var archive = await BeginPartlyRecalledAsync(3, cancellationToken);
-        archive.Volume.Waiting.Add(new WaitingProgram(10, 4096, "sh", 0) { IsWrite = true });
+        archive.Volume.BeginWait(new WaitingProgram(10, 4096, "sh", 0) { IsWrite = true });
         await RunUntilAsync(archive, () => HasRecallEndedAsync(archive), cancellationToken);
         Assert.That(archive.Volume.FailedWaits, Is.Empty);
         Assert.That(archive.Volume.Read(11), Is.Null);
@@ -422,7 +422,7 @@ internal sealed class MoverTests
         await RunOnceAsync(archive);
         Assert.That(await archive.ReleaseAsync(), Is.EqualTo(1));
         archive.Store.Damage(archive.KeysIn("contents").Single());
-        archive.Volume.Waiting.Add(new WaitingProgram(10, 0, "cat", 0));
+        archive.Volume.BeginWait(new WaitingProgram(10, 0, "cat", 0));
         await RunUntilAsync(
             archive,
             async () => (await DamageLedger.ListAsync(archive.Store, Fsid, None)).ContainsKey(DamageLedger.LostFiles)

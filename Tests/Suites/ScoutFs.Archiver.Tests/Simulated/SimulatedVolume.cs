@@ -1,37 +1,36 @@
 using System;
 using System.Collections.Concurrent;
 using System.Collections.Generic;
+using System.Collections.Immutable;
 using System.Linq;
-using System.Runtime.CompilerServices;
+using System.Numerics;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Client;
-using FileExtent = ScoutFs.Archiver.Volumes.FileExtent;
-using Inode = ScoutFs.Archiver.Tests.Simulated.SimulatedInode;
+using ScoutFs.Testing.Archive;
 
 namespace ScoutFs.Archiver.Tests.Simulated;
 
-/// <summary>A volume in memory with the rules that archive.proto has: versions, seqs, transactions that a crash
-/// loses, blocks that are in the archive alone.</summary>
-internal sealed class SimulatedVolume : IArchiveVolume
+/// <summary>A thread-safe volume in memory, with hooks. Each call takes effect at once.</summary>
+/// <remarks>A test chooses the inode numbers, and its changes of a file leave the directory unchanged.</remarks>
+internal sealed class SimulatedVolume : VolumeClient
 {
     public const ulong Fsid = 0xabc;
-    public const ulong RootIno = 1;
-    private const int Block = 4096;
+    public const ulong RootIno = VolumeModel.Root;
     private const string Mark = InodeDescription.DamagedXattr;
 
-    private readonly ConcurrentDictionary<string, string> _texts = [];
     private readonly Lock _mutex = new();
-    private SortedDictionary<ulong, Inode> _inodes = [];
-    private SortedDictionary<ulong, Inode> _committed = [];
-    private ulong _seq = 1;
-    private ulong _rid = 1;
-    private ulong _version;
+    private readonly Model _model;
 
-    // The mount that calls are for; null: any.
-    private ulong? _opened;
+    public SimulatedVolume()
+        : this(new Model())
+    {
+    }
+
+    private SimulatedVolume(Model model)
+        : base(model, mount: 0, archive: "") => _model = model;
 
     /// <summary>It commits whenever somebody asks what it has committed, as if time had passed.</summary>
     public bool CommitsByItself { get; set; }
@@ -40,24 +39,24 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     public bool RefusesNotes { get; set; }
 
-    public bool MayHaveLinuxNodes { get; set; }
+    public bool MayHaveLinuxNodes { set => _model.MayHaveLinuxNodes = value; }
 
-    public ulong MountId => _rid;
+    public ulong OwnFsid { set => _model.Fsid = value; }
 
-    public ulong OwnFsid { get; set; } = Fsid;
-
-    ulong IArchiveVolume.Fsid => OwnFsid;
-
-    public string MountPoint => "/mnt";
+    public override string MountPoint => "/mnt";
 
     /// <summary>By default a clone has the same disk identity, as in a cloned virtual machine.</summary>
-    public NodeState Node { get; set; } = new(new DiskIdentity("a-1", "a-2"), []);
+    public NodeState Node
+    {
+        get => new(_model.Disks, _model.Problems);
+        set => (_model.Disks, _model.Problems) = value;
+    }
 
-    public Task<NodeState> GetNodeAsync(CancellationToken cancellationToken) => Task.FromResult(Node);
-
+    /// <summary>Other mounts on which programs wait.</summary>
     public List<WaitingMount> WaitingMounts { get; } = [];
 
-    /// <summary>Blocks of zeros do not count as online, so such files are copied with a map.</summary>
+    /// <summary>Blocks of zeros become holes instead of preallocated blocks, so such files are copied with a map.
+    /// </summary>
     public bool CountsHoles { get; set; }
 
     /// <summary>The mark of another archive.</summary>
@@ -69,10 +68,11 @@ internal sealed class SimulatedVolume : IArchiveVolume
     /// <summary>Entries of the change index that were read.</summary>
     public int CountListed { get; private set; }
 
-    public ulong TotalBlocks { get; set; } = 1000;
+    public ulong TotalBlocks { get => _model.TotalBlocks; set => _model.TotalBlocks = value; }
 
-    /// <summary>Staging fails with ENOSPC when <see cref="TotalBlocks"/> are in use.</summary>
-    public bool CanFillUp { get; set; }
+    public bool CanFillUp { set => _model.CanFillUp = value; }
+
+    public ImmutableList<string> QuotaRules { set => _model.QuotaRules = value; }
 
     /// <summary>Done once, when some inodes have been described: what programs do meanwhile.</summary>
     public Action? AfterDescription { get; set; }
@@ -83,10 +83,13 @@ internal sealed class SimulatedVolume : IArchiveVolume
     /// <summary>Done once, when the changes have been listed.</summary>
     public Action? AfterList { get; set; }
 
-    /// <summary>Programs that wait, given out by <see cref="WatchWaitingAsync"/>.</summary>
-    public List<WaitingProgram> Waiting { get; } = [];
+    /// <summary>Called with the directory and the name before an inode is created.</summary>
+    public Func<ulong, string, Task> Creating { get; set; } = (_, _) => Task.CompletedTask;
 
-    /// <summary>An inode that fails every <see cref="DescribeAsync"/> that includes it.</summary>
+    /// <summary>Called before the attributes of a restored inode are set. It may throw.</summary>
+    public Action<ulong> SettingAttributes { get; set; } = _ => { };
+
+    /// <summary>An inode that fails every description that includes it.</summary>
     public ulong? Oversized { get; set; }
 
     /// <summary>What all paths begin with. Changing it changes no file, as when their directory is renamed.</summary>
@@ -96,13 +99,8 @@ internal sealed class SimulatedVolume : IArchiveVolume
     /// during each read.</summary>
     public ulong? Busy { get; set; }
 
-    /// <summary>Called before the attributes of a restored inode are set. It may throw.</summary>
-    public Action<ulong> SettingAttributes { get; set; } = _ => { };
-
-    /// <summary>What <see cref="SetXattrAsync"/> has set. Descriptions include only the damage mark.</summary>
-    public ConcurrentDictionary<(ulong Ino, string Name), byte[]> Xattrs { get; } = [];
-
-    public List<string> QuotaRules { get; } = [];
+    /// <summary>Inodes without links that are still allocated, as open files and orphans are.</summary>
+    public HashSet<ulong> Unlinked { get; } = [];
 
     public List<ulong> FailedWaits { get; } = [];
 
@@ -110,342 +108,296 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     public ConcurrentQueue<(ulong Ino, string Reason)> Explained { get; } = [];
 
-    public IEnumerable<ulong> Inodes => [.. _inodes.Keys];
+    public TimeSpan WaitTimeout { get; private set; }
 
-    private Inode Root => _inodes.GetValueOrDefault(RootIno) ?? new Inode { Ino = RootIno, Name = "", Mode = 0x41ed };
+    public SimulatedDemands Demands { get; } = new();
+
+    /// <summary>All inodes except the root.</summary>
+    public IEnumerable<ulong> Inodes => [.. _model.Inodes.Keys.Where(ino => ino != RootIno)];
+
+    /// <summary>All xattrs except the archiver's own.</summary>
+    public Dictionary<(ulong Ino, string Name), byte[]> Xattrs => _model.Inodes.Values
+        .SelectMany(inode => inode.Xattrs.Select(xattr => ((inode.Ino, xattr.Key), xattr.Value))).ToDictionary();
+
+    /// <summary>The files that have the damage mark.</summary>
+    public IReadOnlyList<ulong> Damaged => [.. Xattrs.Keys.Where(key => key.Name == Mark).Select(key => key.Ino)];
 
     /// <summary>Writes a file whole; makes it when there is none.</summary>
     public void Write(ulong ino, string name, byte[] contents, long mtime = 1000)
     {
+        var zeros = BigInteger.Zero;
+        for (int at = 0; at < contents.Length; at += Content.BlockBytes)
+        {
+            if (!contents.AsSpan(at, Math.Min(Content.BlockBytes, contents.Length - at)).ContainsAnyExcept((byte)0))
+                zeros |= BigInteger.One << (at / Content.BlockBytes);
+        }
+
         lock (_mutex)
         {
-            var old = _inodes.GetValueOrDefault(ino);
-            _inodes[ino] = Touch((old ?? new Inode { Ino = ino, Name = name }) with
+            if (!_model.Inodes.ContainsKey(ino))
+                _model.Put(NewInode(ino, VolumeModel.FileMode) with { Links = [(RootIno, name)] });
+            _model.Write(ino, new Content(contents, CountsHoles ? zeros : 0));
+            Change(ino, file => file with
             {
-                Contents = contents,
-                Version = ++_version,
-                DataSeq = _seq,
-                Offline = [],
-                Mtime = mtime,
+                State = file.State with { DataVersion = _model.NextVersion(), Mtime = new(mtime, 0) },
+                Unwritten = file.Online & zeros,
             });
         }
-    }
-
-    /// <summary>Frees all blocks as "scoutfs release" does, which leaves no note.</summary>
-    public void ReleaseByHand(ulong ino)
-    {
-        lock (_mutex)
-        {
-            var inode = _inodes[ino];
-            _inodes[ino] = Touch(inode with
-            {
-                Offline = [.. Enumerable.Range(0, inode.CountBlocks)],
-                Contents = new byte[inode.Contents.Length],
-            });
-        }
-    }
-
-    /// <summary>Flips a bit as a faulty device does: the inode stays the same.</summary>
-    public void Corrupt(ulong ino, int offset)
-    {
-        lock (_mutex)
-        {
-            byte[] contents = [.. _inodes[ino].Contents];
-            contents[offset] ^= 1;
-            _inodes[ino] = _inodes[ino] with { Contents = contents };
-        }
-    }
-
-    /// <summary>Marks an online file as a repair does.</summary>
-    public void MarkAsRepaired(ulong ino)
-    {
-        lock (_mutex)
-        {
-            _ = Damaged.Add(ino);
-            _inodes[ino] = Touch(_inodes[ino] with { Version = _inodes[ino].Version + (1UL << 32), DataSeq = _seq });
-        }
-    }
-
-    /// <summary>Extends a file as fallocate does.</summary>
-    public void Allocate(ulong ino, int moreBytes)
-    {
-        lock (_mutex)
-        {
-            var old = _inodes[ino];
-            byte[] contents = [.. old.Contents, .. new byte[moreBytes]];
-            _inodes[ino] = Touch(old with { Contents = contents, Version = ++_version });
-        }
-    }
-
-    /// <summary>Removes all of the archiver's xattrs, as a repair may.</summary>
-    public void LoseXattrs(ulong ino)
-    {
-        lock (_mutex)
-            _inodes[ino] = Touch(_inodes[ino] with { Tag = null, Released = [], Index = [], Notes = [] });
-    }
-
-    /// <summary>Changes the root directory, as each new file does.</summary>
-    public void TouchRoot()
-    {
-        lock (_mutex)
-            _inodes[RootIno] = Touch(Root);
-    }
-
-    /// <summary>Moves the atime as a read does: the file is not among the changes.</summary>
-    public void Access(ulong ino, DateTimeOffset time)
-    {
-        lock (_mutex)
-            _inodes[ino] = _inodes[ino] with { Atime = time.ToUnixTimeSeconds() };
-    }
-
-    public void SetMode(ulong ino, uint mode)
-    {
-        lock (_mutex)
-            _inodes[ino] = Touch(_inodes[ino] with { Mode = mode });
     }
 
     /// <summary>Overwrites the beginning of a file, all of whose blocks but the first may be offline.</summary>
-    public void Overwrite(ulong ino, byte[] start)
+    public void Overwrite(ulong ino, byte[] start) => Change(ino, file => file with
     {
-        lock (_mutex)
+        State = file.State with { DataVersion = _model.NextVersion() },
+        Content = file.Offline.IsEven
+            ? new([.. start, .. file.Content!.Bytes.AsSpan(start.Length)])
+            : throw new InvalidOperationException("A program would wait here."),
+        Unwritten = file.Unwritten & ~file.MaskOf(0, (ulong)start.Length),
+    });
+
+    /// <summary>Extends a file as fallocate does.</summary>
+    public void Allocate(ulong ino, int moreBytes) => Change(ino, file =>
+    {
+        var content = new Content([.. file.Content!.Bytes, .. new byte[moreBytes]]);
+        var added = content.Blocks & ~file.MaskOf(0, ulong.MaxValue);
+        return file with
         {
-            var old = _inodes[ino];
-            if (old.Offline.Contains(0))
-                throw new InvalidOperationException("A program would wait here.");
-            byte[] contents = [.. old.Contents];
-            start.CopyTo(contents, 0);
-            _inodes[ino] = Touch(old with { Contents = contents, Version = ++_version });
-        }
-    }
+            State = file.State with { Size = (ulong)content.Bytes.Length, DataVersion = _model.NextVersion() },
+            Content = content,
+            Online = file.Online | added,
+            Unwritten = file.Unwritten | added,
+        };
+    });
 
-    public void Rename(ulong ino, string name, ulong directory = RootIno)
+    /// <summary>Frees all blocks as "scoutfs release" does, which leaves no note.</summary>
+    public void ReleaseByHand(ulong ino) => Change(ino, file => file.Release());
+
+    /// <summary>Flips a bit as a faulty device does: the version stays the same. A hole gets a block.</summary>
+    public void Corrupt(ulong ino, int offset) => ChangeUnlisted(ino, file =>
     {
-        lock (_mutex)
-            _inodes[ino] = Touch(_inodes[ino] with { Name = name, Directory = directory });
-    }
+        byte[] contents = [.. file.Content!.Bytes];
+        contents[offset] ^= 1;
+        var block = file.MaskOf((ulong)offset, 1) & ~file.Offline;
+        return file with { Content = new(contents), Online = file.Online | block, Unwritten = file.Unwritten & ~block };
+    });
 
-    public void Delete(ulong ino)
+    /// <summary>Sets or removes the damage mark. The file is not among the changes.</summary>
+    public void SetDamaged(ulong ino, bool isDamaged) => ChangeUnlisted(
+        ino, file => file with { Xattrs = isDamaged ? file.Xattrs.SetItem(Mark, []) : file.Xattrs.Remove(Mark) });
+
+    /// <summary>Marks an online file as a repair does.</summary>
+    public void MarkAsRepaired(ulong ino) => Change(ino, file => file with
     {
-        lock (_mutex)
-            _ = _inodes.Remove(ino);
-    }
+        State = file.State with { DataVersion = file.State.DataVersion + (1UL << 32), DataSeq = _model.Seq },
+        Xattrs = file.Xattrs.ContainsKey(Mark) ? file.Xattrs : file.Xattrs.Add(Mark, []),
+    });
 
-    /// <summary>Inodes without links that are still allocated, as open files and orphans are.</summary>
-    public HashSet<ulong> Unlinked { get; } = [];
+    /// <summary>Removes all of the archiver's xattrs, as a repair may.</summary>
+    public void LoseXattrs(ulong ino) =>
+        Change(ino, inode => inode with { Tag = null, ReleaseNotes = [], Indexed = [], Notes = [] });
 
-    /// <summary>Files that a repair has marked.</summary>
-    public HashSet<ulong> Damaged { get; } = [];
+    /// <summary>Changes the root directory, as each new file does.</summary>
+    public void TouchRoot() => Change(RootIno, root => root);
+
+    /// <summary>Gives the root directory the state in a record, as if it had always had that.</summary>
+    public void SetRoot(InodeRecord record) => ChangeUnlisted(RootIno, root => root with
+    {
+        State = root.State with { Size = record.Size, Mtime = record.Mtime, Crtime = record.Crtime },
+    });
+
+    /// <summary>Moves the atime as a read does: the file is not among the changes.</summary>
+    public void Access(ulong ino, DateTimeOffset time) =>
+        ChangeUnlisted(ino, file => file with { State = file.State with { Atime = new(time.ToUnixTimeSeconds(), 0) } });
+
+    public void SetMode(ulong ino, uint mode) =>
+        Change(ino, inode => inode with { State = inode.State with { Mode = mode } });
+
+    public void SetTag(ulong ino, FileTag tag, string? indexed = null) =>
+        Change(ino, inode => WithTag(new(ino, tag, indexed, null), inode));
+
+    public void Rename(ulong ino, string name, ulong directory = RootIno) =>
+        Change(ino, inode => inode with { Links = [(directory, name)] });
+
+    public void Delete(ulong ino) => Run(() => _model.Delete(ino));
 
     /// <summary>What a program reads; null: it would wait.</summary>
-    public byte[]? Read(ulong ino)
-    {
-        lock (_mutex)
-            return _inodes[ino] is { Offline.Count: 0 } inode ? inode.Contents : null;
-    }
+    public byte[]? Read(ulong ino) =>
+        _model.Inodes[ino] is { Offline.IsZero: true } file ? file.Content?.Bytes ?? [] : null;
 
-    public void Commit()
-    {
-        lock (_mutex)
-        {
-            _committed = new SortedDictionary<ulong, Inode>(_inodes);
-            _seq++;
-        }
-    }
+    public void BeginWait(WaitingProgram program) => Run(() => _model.BeginWait(0, program));
+
+    public void EndWaits(ulong ino) => Run(() => _model.EndWaits(ino));
+
+    public void Commit() => Run(() => _model.Commit(isForced: true));
+
+    /// <summary>The node dies, and the volume is mounted again.</summary>
+    public void Crash() => Run(_model.Remount);
 
     /// <summary>What returns to the state of now, as a snapshot of the devices does.</summary>
     public Action TakeSnapshot()
     {
-        lock (_mutex)
-        {
-            var inodes = new SortedDictionary<ulong, Inode>(_inodes);
-            var (seq, version) = (_seq, _version);
-            return () =>
-            {
-                lock (_mutex)
-                    (_inodes, _committed, _seq, _version, _rid) = (new(inodes), new(inodes), seq, version, _rid + 1);
-            };
-        }
+        var snapshot = Clone()._model;
+        snapshot.Commit();
+        return () => Run(() => _model.RollBack(snapshot));
     }
 
     /// <summary>Another volume with the state of now, as a clone of the devices is.</summary>
-    public SimulatedVolume Clone() =>
-        new() { _inodes = new(_inodes), _seq = _seq, _version = _version, CommitsByItself = CommitsByItself };
-
-    /// <summary>The node dies, and the volume is mounted again.</summary>
-    public void Crash()
+    public SimulatedVolume Clone()
     {
         lock (_mutex)
-        {
-            _inodes = new SortedDictionary<ulong, Inode>(_committed);
-            _seq++;
-            _rid++;
-            _committed = new SortedDictionary<ulong, Inode>(_inodes);
-        }
+            return new(_model.Clone()) { CommitsByItself = CommitsByItself };
     }
 
-    public Task ReopenAsync(CancellationToken cancellationToken)
+    public override async Task<(string Archive, ulong Seq)?> FindOtherMarkAsync(CancellationToken end) =>
+        OtherMark ?? await base.FindOtherMarkAsync(end);
+
+    // Without a description, which would run the hooks.
+    public override Task<VolumePolicy> GetPolicyAsync(bool isFresh, CancellationToken end) =>
+        Task.FromResult(VolumePolicy.Parse(Get(RootIno).Xattrs));
+
+    public override IAsyncEnumerable<ChangedInode> ListChangesAsync(
+        ulong firstSeq, ulong lastSeq, CancellationToken end) =>
+        WatchAsync(base.ListChangesAsync(firstSeq, lastSeq, end));
+
+    public override IAsyncEnumerable<ChangedInode> ListUncommittedAsync(ulong committedSeq, CancellationToken end) =>
+        WatchAsync(base.ListUncommittedAsync(committedSeq, end));
+
+    public override Task<IReadOnlyList<InodeDescription>> DescribeAsync(
+        IReadOnlyCollection<ulong> inos, CancellationToken end) => DescribeEachAsync(inos, base.DescribeAsync, end);
+
+    public override Task<IReadOnlyList<InodeDescription>> PeekAsync(
+        IReadOnlyCollection<ulong> inos, CancellationToken end) => DescribeEachAsync(inos, base.PeekAsync, end);
+
+    // A test may give the name of a file in place of its path. That of the root is empty.
+    public override async Task<ulong> FindPathAsync(string path, CancellationToken end) =>
+        path is "" ? RootIno
+        : _model.Inodes.Values.FirstOrDefault(inode => inode.Links.Any(link => link.Name == path))?.Ino
+            ?? await base.FindPathAsync(path, end);
+
+    public override async Task<IReadOnlyList<string>> ListPathsAsync(ulong ino, CancellationToken end) =>
+        [.. (await base.ListPathsAsync(ino, end)).Select(path => Folder + path)];
+
+    public override Task<IReadOnlyCollection<ulong>> ListInodesAsync(ulong ino, CancellationToken end) =>
+        ino / 1024 == CorruptGroup
+            ? throw Refusal("Metadata of the volume is corrupt.")
+            : base.ListInodesAsync(ino, end);
+
+    public override Task ReadAsync(ulong ino, ulong? version, ulong offset, Memory<byte> buffer, CancellationToken end)
     {
-        lock (_mutex)
-            _opened = _rid;
+        if (ino == Busy)
+            Overwrite(ino, []);
+        return base.ReadAsync(ino, version, offset, buffer, end);
+    }
+
+    public override Task<IReadOnlyDictionary<ulong, ReadOnlyMemory<byte>>> ReadFilesAsync(
+        IReadOnlyCollection<InodeState> files, CancellationToken end)
+    {
+        foreach (var file in files.Where(file => file.Ino == Busy))
+            Overwrite(file.Ino, []);
+        return base.ReadFilesAsync(files, end);
+    }
+
+    public override async Task<(ulong Ino, bool IsNew)> CreateAsync(
+        ulong directory, string name, InodeRecord record, CancellationToken end)
+    {
+        await Creating(directory, name);
+        return await base.CreateAsync(directory, name, record, end);
+    }
+
+    public override Task SetAttributesAsync(ulong ino, InodeRecord record, CancellationToken end)
+    {
+        SettingAttributes(ino);
+        return base.SetAttributesAsync(ino, record, end);
+    }
+
+    public override async Task<IReadOnlyList<WaitingMount>> ListWaitingMountsAsync(CancellationToken end) =>
+        [.. await base.ListWaitingMountsAsync(end), .. WaitingMounts];
+
+    // The mtime stands in for it, because tests choose that.
+    public override Task<long?> FindChangeTimeAsync(ulong ino, CancellationToken end) =>
+        Task.FromResult(_model.Inodes.GetValueOrDefault(ino)?.State.Mtime.Seconds);
+
+    public override Task ExplainWaitingAsync(ulong ino, string reason, CancellationToken end)
+    {
+        Explained.Enqueue((ino, reason));
         return Task.CompletedTask;
     }
 
-    public Task<IReadOnlyList<string>> ListNotesAsync(CancellationToken cancellationToken)
+    public override Task ExtendWaitsAsync(TimeSpan timeout, CancellationToken end) =>
+        Task.FromResult(WaitTimeout = timeout);
+
+    public override Task<IReadOnlyList<SpaceDemand>> PollSpaceDemandsAsync(
+        SpaceOutlook outlook, ulong lastId, ulong recallBytes, CancellationToken end) =>
+        Demands.PollAsync(outlook, lastId, end);
+
+    public override Task FailWaitingAsync(ulong ino, int errno, CancellationToken end)
     {
-        lock (_mutex)
-        {
-            RequireMount();
-            return Task.FromResult<IReadOnlyList<string>>(Root.Notes);
-        }
+        LastErrno = errno;
+        Run(() => FailedWaits.Add(ino));
+        return base.FailWaitingAsync(ino, errno, end);
     }
 
-    public Task<(string Archive, ulong Seq)?> FindOtherMarkAsync(CancellationToken cancellationToken) =>
-        Task.FromResult(OtherMark);
-
-    public Task ChangeNotesAsync(string? added, IEnumerable<string> removed, CancellationToken cancellationToken)
+    protected override Task<T> AdmitAsync<T>(string name, Func<T> call)
     {
         lock (_mutex)
-        {
-            RequireMount();
-            if (RefusesNotes)
-                throw new VolumeCallException(VolumeFault.Refused, "The volume is mounted read-only.");
-            var notes = Root.Notes.Union(added is null ? [] : [added]).Except(removed);
-            _inodes[RootIno] = Touch(Root with { Notes = [.. notes] });
+            return Task.FromResult(call());
+    }
+
+    protected override void Enter(string name)
+    {
+        if (RefusesNotes && name is nameof(ChangeNotesAsync) or nameof(WriteNoteAsync))
+            throw Refusal("The volume is mounted read-only.");
+        if (name == nameof(GetSpaceAsync) && CommitsByItself)
             Commit();
-        }
-
-        return Task.CompletedTask;
+        if (name == nameof(GetSpaceAsync) && Busy is { } busy)
+            Overwrite(busy, []);
     }
 
-    public Task WriteNoteAsync(string note, string text, CancellationToken cancellationToken)
+    protected override IEnumerable<SimInode> Existing(IEnumerable<ulong> inos)
     {
-        _texts[note] = text;
-        return ChangeNotesAsync(note, [], cancellationToken);
+        CountFound += inos.Count();
+        return base.Existing(inos.Where(ino => !Unlinked.Contains(ino)));
     }
 
-    public Task<string?> ReadNoteAsync(string note, CancellationToken cancellationToken) =>
-        Task.FromResult(_texts.GetValueOrDefault(note));
+    private static SimInode NewInode(ulong ino, uint mode) => new(new() { Ino = ino, Mode = mode, Atime = new(0, 0) });
 
-    public Task SyncAsync(CancellationToken cancellationToken)
-    {
-        Commit();
-        return Task.CompletedTask;
-    }
-
-    public IAsyncEnumerable<ChangedInode> ListUncommittedAsync(ulong committedSeq, CancellationToken end) =>
-        ListChangesAsync(committedSeq + 1, ulong.MaxValue, end);
-
-    public Task<bool> MayHaveLinuxNodesAsync(CancellationToken cancellationToken) => Task.FromResult(MayHaveLinuxNodes);
-
-    public Task<VolumeSpace> GetSpaceAsync(CancellationToken cancellationToken)
+    private void Run(Action change)
     {
         lock (_mutex)
-        {
-            RequireMount();
-            if (CommitsByItself)
-                Commit();
-            if (Busy is { } busy)
-                Overwrite(busy, []);
-            ulong used = (ulong)_inodes.Values.Sum(inode => inode.CountBlocks - inode.Offline.Count);
-            return Task.FromResult(
-                new VolumeSpace(OwnFsid, _seq - 1, TotalBlocks, TotalBlocks - Math.Min(TotalBlocks, used)));
-        }
+            change();
     }
 
-    public async IAsyncEnumerable<ChangedInode> ListChangesAsync(
-        ulong firstSeq, ulong lastSeq, [EnumeratorCancellation] CancellationToken cancellationToken)
+    private void Change(ulong ino, Func<SimInode, SimInode> change) => Run(() => _model.Put(change(Get(ino))));
+
+    private void ChangeUnlisted(ulong ino, Func<SimInode, SimInode> change) =>
+        Run(() => _model.PutUnlisted(change(Get(ino))));
+
+    private async IAsyncEnumerable<ChangedInode> WatchAsync(IAsyncEnumerable<ChangedInode> changes)
     {
-        List<ChangedInode> found;
-        lock (_mutex)
-        {
-            RequireMount();
-            found = [.. _inodes.Values.Where(inode => inode.Seq >= firstSeq && inode.Seq <= lastSeq)
-                .Select(inode => new ChangedInode(inode.Seq, inode.Ino))
-                .OrderBy(change => (change.Seq, change.Ino))];
-        }
-
-        if (AfterList is { } meanwhile)
-        {
-            AfterList = null;
-            meanwhile();
-        }
-
+        var found = await changes.ToListAsync();
+        (var meanwhile, AfterList) = (AfterList, null);
+        meanwhile?.Invoke();
         foreach (var change in found)
         {
             CountListed++;
             yield return change;
         }
-
-        await Task.CompletedTask;
     }
 
-    public Task<InodeState?> FindInodeAsync(ulong ino, CancellationToken cancellationToken)
-    {
-        lock (_mutex)
-        {
-            RequireMount();
-            CountFound++;
-            var state = Unlinked.Contains(ino) ? null : _inodes.GetValueOrDefault(ino)?.ToState();
-            if (state is null || !CountsHoles)
-                return Task.FromResult(state);
-            int written = _inodes[ino].Contents.Chunk(Block).Count(block => block.Any(value => value != 0));
-            return Task.FromResult<InodeState?>(state with { OnlineBlocks = (ulong)written });
-        }
-    }
-
-    public Task<ulong> FindPathAsync(string path, CancellationToken cancellationToken)
-    {
-        lock (_mutex)
-            return Task.FromResult(_inodes.Values.FirstOrDefault(inode => inode.Name == path)?.Ino ?? 0);
-    }
-
-    public Task<FileTag?> FindTagAsync(ulong ino, CancellationToken cancellationToken)
-    {
-        lock (_mutex)
-            return Task.FromResult(Get(ino).Tag is { } tag ? FileTag.TryParse(tag) : null);
-    }
-
-    /// <summary>Notes something at a file.</summary>
-    public void SetTag(ulong ino, FileTag tag, string? indexed = null, string? unindexed = null)
-    {
-        lock (_mutex)
-        {
-            var inode = Get(ino);
-            var index = inode.Index.Where(name => name != unindexed).Concat(indexed is null ? [] : [indexed]);
-            _inodes[ino] = Touch(inode with { Tag = tag.ToBytes(), Index = [.. index.Distinct()] });
-        }
-    }
-
-    public Task<IReadOnlyDictionary<ulong, VolumeCallException>> SetTagsAsync(
-        IReadOnlyCollection<TagChange> changes, CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyDictionary<ulong, VolumeCallException>>(
-            Batch.Try(changes, one => one.Ino, one => SetTag(one.Ino, one.Tag, one.Indexed, one.Unindexed)));
-
-    public async Task<IReadOnlyList<InodeDescription>> DescribeAsync(
-        IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<InodeDescription>> DescribeEachAsync(
+        IReadOnlyCollection<ulong> inos,
+        Func<IReadOnlyCollection<ulong>, CancellationToken, Task<IReadOnlyList<InodeDescription>>> describe,
+        CancellationToken end)
     {
         if (inos.Any(ino => ino == Oversized))
-            throw new VolumeCallException(VolumeFault.Refused, "The message is too large.");
+            throw Refusal("The message is too large.");
         var found = new List<InodeDescription>();
         foreach (ulong ino in inos)
         {
-            if (await FindInodeAsync(ino, cancellationToken) is not { } inode)
+            if (await describe([ino], end) is not [{ Inode: var state }])
                 continue;
             await WithinDescription(ino);
-            Inode stored;
-            lock (_mutex)
-                stored = Get(ino);
-            byte[] mark = Xattrs.GetValueOrDefault((ino, Mark), []);
-            found.Add(new InodeDescription(
-                inode,
-                await ListLinksAsync(ino, cancellationToken),
-                stored.IsPinned ? new Dictionary<string, byte[]> { [Pin.Xattr] = [Pin.Pinned] }
-                    : Damaged.Contains(ino) ? new Dictionary<string, byte[]> { [Mark] = mark }
-                    : new Dictionary<string, byte[]>(),
-                await FindTagAsync(ino, cancellationToken),
-                await FindReleasedAsync(ino, inode.DataVersion, cancellationToken),
-                stored.Index.Length > 0)
-            { Derived = stored.Derived, IsIndexedAsExcluded = stored.Index.Contains(ReleaseIndex.Excluded) });
+            found.Add(await CallAsync(() => Describe(Get(ino) with { State = state }), end));
         }
 
         AfterDescription?.Invoke();
@@ -453,347 +405,30 @@ internal sealed class SimulatedVolume : IArchiveVolume
         return found;
     }
 
-    public Task<IReadOnlyList<InodeDescription>> PeekAsync(
-        IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken) => DescribeAsync(inos, cancellationToken);
-
-    public Task SetReleasedAsync(ulong ino, CopyRecord copy, bool isBorrowed, CancellationToken cancellationToken)
+    private sealed class Model : VolumeModel
     {
-        lock (_mutex)
+        public Model()
         {
-            var inode = Get(ino);
-            _inodes[ino] = Touch(inode with { Released = [.. inode.Released, copy] });
+            (Fsid, QuotaRules) = (SimulatedVolume.Fsid, []);
+
+            // As after mkfs, the root has the seq 0.
+            PutUnlisted(NewInode(Root, DirectoryMode));
+            Commit();
+            Remount();
         }
 
-        return Task.CompletedTask;
-    }
+        public override DateTimeOffset Now => DateTimeOffset.UnixEpoch;
 
-    public Task<CopyRecord?> FindReleasedAsync(ulong ino, ulong version, CancellationToken cancellationToken)
-    {
-        lock (_mutex)
-        {
-            var released = Get(ino).Released.Where(copy => copy.Version <= version);
-            return Task.FromResult(released.MaxBy(copy => copy.Version));
-        }
-    }
+        // An index that lags would let a test that expects no release pass for the wrong reason.
+        public override IEnumerable<SimInode> Searchable => Inodes.Values;
 
-    public Task RemoveXattrAsync(ulong ino, string attribute, CancellationToken cancellationToken)
-    {
-        lock (_mutex)
-        {
-            var inode = Get(ino);
-            _ = Xattrs.TryRemove((ino, attribute), out _);
-            if (attribute == Mark)
-                _ = Damaged.Remove(ino);
-            _inodes[ino] = Touch(inode with { Index = [.. inode.Index.Where(name => name != attribute)] });
-        }
+        /// <summary>A data_version that no other file has.</summary>
+        public ulong NextVersion() => ++Counter;
 
-        return Task.CompletedTask;
-    }
+        public Model Clone() => (Model)Copy();
 
-    public IAsyncEnumerable<IndexedFile> ListIndexAsync(int sizeClass, ulong lastUsed, CancellationToken end)
-    {
-        lock (_mutex)
-        {
-            return _inodes.Values.SelectMany(inode => inode.IndexEntries)
-                .Where(file => file.SizeClass == sizeClass && file.Used <= lastUsed)
-                .OrderBy(file => (file.Used, file.Ino)).ToList().ToAsyncEnumerable();
-        }
-    }
+        protected override ulong NextRid() => Rid + 1;
 
-    public Task<IReadOnlyDictionary<ulong, VolumeCallException>> ChangeXattrsAsync(
-        IReadOnlyCollection<XattrChange> changes, CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyDictionary<ulong, VolumeCallException>>(Batch.Try(changes, one => one.Ino, change =>
-        {
-            lock (_mutex)
-                _inodes[change.Ino] = Touch(Get(change.Ino).With(change));
-        }));
-
-    // The simulator's volume has totals and a policy.
-    public IAsyncEnumerable<XattrTotal> ListTotalsAsync(CancellationToken end) => AsyncEnumerable.Empty<XattrTotal>();
-
-    public Task<VolumePolicy> GetPolicyAsync(bool isFresh, CancellationToken _) => Task.FromResult(new VolumePolicy());
-
-    public IAsyncEnumerable<ulong> ListExcludedAsync(CancellationToken cancellationToken) =>
-        ListIndexAsync(ReleaseIndex.FirstClass, ulong.MaxValue, cancellationToken)
-            .Where(file => file.Used == ReleaseIndex.Never)
-            .Select(file => file.Ino);
-
-    public Task<IReadOnlyDictionary<string, byte[]>> ListXattrsAsync(InodeState inode, CancellationToken end) =>
-        Task.FromResult<IReadOnlyDictionary<string, byte[]>>(new Dictionary<string, byte[]>());
-
-    public Task SetXattrAsync(ulong ino, string name, byte[] value, CancellationToken cancellationToken)
-    {
-        Xattrs[(ino, name)] = value;
-        lock (_mutex)
-        {
-            if (name == Mark && Damaged.Add(ino))
-                _inodes[ino] = Touch(Get(ino));
-        }
-
-        return Task.CompletedTask;
-    }
-
-    public Task<IReadOnlyDictionary<ulong, VolumeCallException>> SetPinsAsync(
-        IEnumerable<ulong> inos, bool isPinned, CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyDictionary<ulong, VolumeCallException>>(Batch.Try(inos, ino => ino, ino =>
-        {
-            lock (_mutex)
-                _inodes[ino] = Touch(Get(ino) with { IsPinned = isPinned });
-        }));
-
-    public async Task<ulong> FindEntryAsync(ulong directory, string name, CancellationToken end) =>
-        (await ListDirectoryAsync(directory, end).FirstOrDefaultAsync(entry => entry.Name == name, end)).Ino;
-
-    public IAsyncEnumerable<(ulong Ino, string Name, bool IsDirectory)> ListDirectoryAsync(
-        ulong ino, CancellationToken cancellationToken)
-    {
-        lock (_mutex)
-        {
-            return _inodes.Values.Where(inode => inode.Directory == ino && inode.Ino != RootIno)
-                .Select(inode => (inode.Ino, inode.Name, inode.ToState().IsDirectory)).ToList().ToAsyncEnumerable();
-        }
-    }
-
-    public Task<IReadOnlyList<LinkRecord>> ListLinksAsync(ulong ino, CancellationToken cancellationToken)
-    {
-        lock (_mutex)
-        {
-            var link = new LinkRecord { Directory = Get(ino).Directory, Name = RecordText.Encode(Get(ino).Name) };
-            return Task.FromResult<IReadOnlyList<LinkRecord>>(ino == RootIno ? [] : [link]);
-        }
-    }
-
-    public Task<IReadOnlyList<string>> ListPathsAsync(ulong ino, CancellationToken cancellationToken)
-    {
-        lock (_mutex)
-            return Task.FromResult<IReadOnlyList<string>>([Folder + Get(ino).Name]);
-    }
-
-    public Task<(string? Target, ulong Device)> ReadNodeAsync(
-        InodeState inode, CancellationToken cancellationToken) => Task.FromResult<(string?, ulong)>((null, 0));
-
-    public Task<IReadOnlyCollection<ulong>> ListInodesAsync(ulong ino, CancellationToken cancellationToken)
-    {
-        if (ino / 1024 == CorruptGroup)
-            throw new VolumeCallException(VolumeFault.Refused, "Metadata of the volume is corrupt.");
-        lock (_mutex)
-        {
-            return Task.FromResult<IReadOnlyCollection<ulong>>(
-                [.. _inodes.Keys.Where(other => other / 1024 == ino / 1024 && other >= ino)]);
-        }
-    }
-
-    public Task<IReadOnlyList<FileExtent>> ListExtentsAsync(
-        ulong ino, ulong offset, ulong length, CancellationToken cancellationToken)
-    {
-        lock (_mutex)
-            return Task.FromResult(Get(ino).ListExtents(offset, length));
-    }
-
-    public Task ReadAsync(
-        ulong ino, ulong? version, ulong offset, Memory<byte> buffer, CancellationToken cancellationToken)
-    {
-        if (ino == Busy)
-            Overwrite(ino, []);
-        lock (_mutex)
-            Get(ino, version).Contents.AsMemory((int)offset, buffer.Length).CopyTo(buffer);
-        return Task.CompletedTask;
-    }
-
-    public Task<IReadOnlyDictionary<ulong, ReadOnlyMemory<byte>>> ReadFilesAsync(
-        IReadOnlyCollection<InodeState> files, CancellationToken cancellationToken)
-    {
-        var read = new Dictionary<ulong, ReadOnlyMemory<byte>>();
-        _ = Batch.Try(files, file => file.Ino, file =>
-        {
-            byte[] data = new byte[file.Size];
-            _ = ReadAsync(file.Ino, file.DataVersion, 0, data, cancellationToken);
-            read[file.Ino] = data;
-        });
-        return Task.FromResult<IReadOnlyDictionary<ulong, ReadOnlyMemory<byte>>>(read);
-    }
-
-    public Task<IReadOnlyDictionary<ulong, VolumeCallException>> StageFilesAsync(
-        IReadOnlyCollection<(InodeState Inode, ReadOnlyMemory<byte> Data)> files,
-        CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyDictionary<ulong, VolumeCallException>>(Batch.Try(
-            files,
-            file => file.Inode.Ino,
-            file => _ = StageAsync(file.Inode.Ino, file.Inode.DataVersion, 0, file.Data, cancellationToken)));
-
-    public Task<IReadOnlyDictionary<ulong, VolumeCallException>> ReleaseAsync(
-        IReadOnlyCollection<FileRelease> files, CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyDictionary<ulong, VolumeCallException>>(Batch.Try(files, one => one.Inode.Ino, file =>
-        {
-            lock (_mutex)
-            {
-                ulong ino = file.Inode.Ino;
-                var inode = Get(ino);
-                _inodes[ino] = Touch(inode with { Released = [.. inode.Released, file.Copy] });
-                inode = Get(ino, file.Inode.DataVersion);
-
-                // What is offline is not here any more: a recall has to bring it, or a test sees zeros.
-                _inodes[ino] = Touch(inode with
-                {
-                    Offline = [.. Enumerable.Range(0, inode.CountBlocks)],
-                    Contents = new byte[inode.Contents.Length],
-                    Index = [.. inode.Index.Where(name => name != file.Indexed)],
-                });
-            }
-        }));
-
-    public Task StageAsync(
-        ulong ino, ulong version, ulong offset, ReadOnlyMemory<byte> contents, CancellationToken cancellationToken)
-    {
-        lock (_mutex)
-        {
-            var inode = Get(ino, version);
-            if (CanFillUp && (ulong)_inodes.Values.Sum(other => other.CountBlocks - other.Offline.Count) >= TotalBlocks)
-                throw new VolumeCallException(VolumeFault.Refused, "No space.") { IsNoSpace = true };
-            byte[] bytes = [.. inode.Contents];
-            contents.CopyTo(bytes.AsMemory((int)offset));
-            int first = (int)offset / Block;
-            int last = ((int)offset + contents.Length - 1) / Block;
-            _inodes[ino] = Touch(inode with
-            {
-                Contents = bytes,
-                Offline = [.. inode.Offline.Where(block => block < first || block > last)],
-            });
-        }
-
-        return Task.CompletedTask;
-    }
-
-    // Names are unique on the whole volume, which has no hierarchy.
-    public Func<ulong, string, Task> Creating { get; set; } = (_, _) => Task.CompletedTask;
-
-    public async Task<(ulong Ino, bool IsNew)> CreateAsync(
-        ulong directory, string name, InodeRecord record, CancellationToken cancellationToken)
-    {
-        await Creating(directory, name);
-        lock (_mutex)
-        {
-            if (_inodes.Values.FirstOrDefault(inode => inode.Name == name) is { } old)
-                return (old.Ino, false);
-            ulong ino = Math.Max(_inodes.Keys.LastOrDefault(), 99) + 1;
-            _inodes[ino] = Touch(new Inode { Ino = ino, Name = name, Mode = record.Mode & 0xf1c0 });
-            return (ino, true);
-        }
-    }
-
-    public Task LinkAsync(ulong ino, ulong directory, string name, CancellationToken cancellationToken) =>
-        throw new NotSupportedException();
-
-    public Task SetAttributesAsync(ulong ino, InodeRecord record, CancellationToken cancellationToken)
-    {
-        SettingAttributes(ino);
-        lock (_mutex)
-            _inodes[ino] = Touch(Get(ino) with { Mode = record.Mode, Mtime = record.Mtime.Seconds });
-        return Task.CompletedTask;
-    }
-
-    public Task RestoreAsync(ulong ino, InodeRecord record, CancellationToken cancellationToken)
-    {
-        if (record.Copy is not { } copy)
-            return Task.CompletedTask;
-        lock (_mutex)
-        {
-            if (Get(ino).Version != 0)
-                throw new VolumeCallException(VolumeFault.Refused, "It has had data.");
-            _inodes[ino] = Get(ino) with { Version = copy.Version, Contents = new byte[copy.Size] };
-            ReleaseByHand(ino);
-        }
-
-        return Task.CompletedTask;
-    }
-
-    public Task PunchAsync(ulong ino, ulong version, ulong offset, ulong length, CancellationToken cancellationToken) =>
-        throw new NotSupportedException();
-
-    public ValueTask<VolumeNames> GetNamesAsync(CancellationToken cancellationToken) => new(VolumeNames.Exact);
-
-    public Task<IReadOnlyList<string>> ListQuotaRulesAsync(CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyList<string>>([.. QuotaRules]);
-
-    public Task AddQuotaRuleAsync(string rule, CancellationToken end) => Task.Run(() => QuotaRules.Add(rule), end);
-
-    public Task RemoveQuotaRuleAsync(string rule, CancellationToken end) => Task.FromResult(QuotaRules.Remove(rule));
-
-    public Task RetainAsync(ulong ino, CancellationToken cancellationToken) => throw new NotSupportedException();
-
-    public async IAsyncEnumerable<WaitingProgram> WatchWaitingAsync(
-        [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        foreach (var program in Waiting)
-            yield return program;
-        await Task.Delay(Timeout.Infinite, cancellationToken);
-    }
-
-    public Task<IReadOnlyList<WaitingProgram>> ListWaitingAsync(ulong ino, CancellationToken cancellationToken)
-    {
-        lock (_mutex)
-            return Task.FromResult<IReadOnlyList<WaitingProgram>>([.. Waiting.Where(IsOpen)]);
-        bool IsOpen(WaitingProgram one) => one.Ino == ino && !FailedWaits.Contains(ino) && Read(ino) is null;
-    }
-
-    public Task<IReadOnlyList<WaitingMount>> ListWaitingMountsAsync(CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyList<WaitingMount>>(WaitingMounts);
-
-    public IAsyncEnumerable<ulong> ListMarkedAsync(CancellationToken cancellationToken)
-    {
-        lock (_mutex)
-            return Damaged.Order().ToList().ToAsyncEnumerable();
-    }
-
-    // The mtime stands in for it.
-    public Task<long?> FindChangeTimeAsync(ulong ino, CancellationToken cancellationToken)
-    {
-        lock (_mutex)
-            return Task.FromResult(_inodes.GetValueOrDefault(ino)?.Mtime);
-    }
-
-    public Task ExplainWaitingAsync(ulong ino, string reason, CancellationToken cancellationToken)
-    {
-        Explained.Enqueue((ino, reason));
-        return Task.CompletedTask;
-    }
-
-    public TimeSpan WaitTimeout { get; private set; }
-
-    public Task ExtendWaitsAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
-        Task.FromResult(WaitTimeout = timeout);
-
-    public SimulatedDemands Demands { get; } = new();
-
-    public Task<IReadOnlyList<SpaceDemand>> PollSpaceDemandsAsync(
-        SpaceOutlook outlook, ulong lastId, ulong recallBytes, CancellationToken cancellationToken) =>
-        Demands.PollAsync(outlook, lastId, cancellationToken);
-
-    public Task FailWaitingAsync(ulong ino, int errno, CancellationToken cancellationToken)
-    {
-        LastErrno = errno;
-        lock (_mutex)
-            FailedWaits.Add(ino);
-        return Task.CompletedTask;
-    }
-
-    public void Dispose() { }
-
-    private Inode Touch(Inode inode) => inode with { Seq = _seq };
-
-    private void RequireMount()
-    {
-        if (_opened is not null && _opened != _rid)
-            throw new VolumeCallException(VolumeFault.Lost, "It was mounted anew.");
-    }
-
-    private Inode Get(ulong ino, ulong? version = null)
-    {
-        RequireMount();
-        if (!_inodes.TryGetValue(ino, out var inode))
-            throw new VolumeCallException(VolumeFault.Gone, "It is gone.");
-        return version is null || inode.Version == version
-            ? inode
-            : throw new VolumeCallException(VolumeFault.Changed, "It has another version.");
+        protected override ulong NextIno() => Math.Max(Inodes.Keys.Max(), 99) + 1;
     }
 }

@@ -1,12 +1,13 @@
 using System;
 using System.Collections.Immutable;
 using System.Linq;
+using System.Numerics;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Volumes;
 
-namespace ScoutFs.Archiver.Simulation.Models;
+namespace ScoutFs.Testing.Archive;
 
-/// <summary>An inode of a <see cref="SimVolume"/>.</summary>
+/// <summary>An inode of a <see cref="VolumeModel"/>.</summary>
 internal sealed record SimInode(InodeState State)
 {
     public ulong Ino => State.Ino;
@@ -17,10 +18,13 @@ internal sealed record SimInode(InodeState State)
     public Content? Content { get; init; }
 
     /// <summary>A bit for each online block.</summary>
-    public uint Online { get; init; }
+    public BigInteger Online { get; init; }
 
     /// <summary>A bit for each offline block.</summary>
-    public uint Offline { get; init; }
+    public BigInteger Offline { get; init; }
+
+    /// <summary>A bit for each online block that is preallocated, and so is not listed as data.</summary>
+    public BigInteger Unwritten { get; init; }
 
     public string? Target { get; init; }
 
@@ -45,4 +49,14 @@ internal sealed record SimInode(InodeState State)
 
     public FileTag? FindReleaseNote(ulong version) =>
         ReleaseNotes.Where(note => note.Copy!.Version <= version).MaxBy(note => note.Copy!.Version);
+
+    /// <summary>A bit for each block of its data that a range touches.</summary>
+    public BigInteger MaskOf(ulong offset, ulong length) => Content?.MaskOf(offset, length) ?? 0;
+
+    /// <summary>Frees the online blocks after some first ones.</summary>
+    public SimInode Release(ulong keptBlocks = 0)
+    {
+        var freed = Online >> (int)keptBlocks << (int)keptBlocks;
+        return this with { Online = Online & ~freed, Unwritten = Unwritten & ~freed, Offline = Offline | freed };
+    }
 }
