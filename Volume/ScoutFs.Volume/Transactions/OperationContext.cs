@@ -179,7 +179,7 @@ public sealed class OperationContext
             return true;
         if (_runner.Thaw is { } thaw)
             Need(thaw, releasesLocks: true);
-        else if (transaction.TryRaiseChangeSeq(seq))
+        else if (transaction.Seqs.TryRaise(seq))
             Need(Restart.Instance, releasesLocks: false);
         else
             (_lacksCommit, _commitCount) = (true, transaction.CommitCount);

@@ -126,24 +126,11 @@ public sealed partial class Transaction
         lock (_gate)
         {
             // The leader has issued this seq after those changes. If the commit has closed, a new transaction follows.
-            if (TryRaiseChangeSeq(_minItemSeq))
+            if (Seqs.TryRaise(_minItemSeq))
                 return;
         }
 
         _ = await CloseAsync(CancellationToken.None);
-    }
-
-    /// <summary>Gives later changes at least a seq that the leader has issued to this mount.</summary>
-    /// <returns>False if that takes a new transaction.</returns>
-    internal bool TryRaiseChangeSeq(ulong seq)
-    {
-        seq = Math.Max(ChangeSeq, seq);
-
-        // Agents list a transaction's uncommitted changes under one index lock.
-        if (seq / FormatConstants.LockGroupSize != TransSeq / FormatConstants.LockGroupSize)
-            return false;
-        ChangeSeq = seq;
-        return true;
     }
 
     /// <summary>Ends the transaction when nothing waits for that. A large generation is written by a checkpoint first,

@@ -77,11 +77,10 @@ public sealed partial class Transaction : IDisposable
     public SharedFlushPair? WithLeader { get; init; }
 
     /// <summary>Seq of the open transaction; 0 before the first.</summary>
-    public ulong TransSeq { get; private set; }
+    public ulong TransSeq => Seqs.Trans;
 
-    /// <summary>The meta_seq and data_seq that changes get: the transaction's seq, or that of one of its checkpoints or
-    /// write locks.</summary>
-    public ulong ChangeSeq { get; private set; }
+    /// <inheritdoc cref="TransactionSeqs.Change"/>
+    public ulong ChangeSeq => Seqs.Change;
 
     /// <summary>The mount ID (rid); 0 before the first transaction.</summary>
     public ulong Rid => _writer.Log.Rid;
@@ -134,6 +133,9 @@ public sealed partial class Transaction : IDisposable
         _items.DirtyCount > 0 || _writer.DirtyBlocks > 0 || _freedData.Count > 0 || _srchEntries.Count > 0;
 
     private bool IsCheckpointing => _phase == CommitPhase.Checkpoint;
+
+    /// <summary>The seqs of the open transaction.</summary>
+    internal TransactionSeqs Seqs { get; } = new();
 
     /// <summary>Whether and why the mount is isolated.</summary>
     internal MountIsolation Isolation { get; }
@@ -250,7 +252,7 @@ public sealed partial class Transaction : IDisposable
         if (_writer.Log.Nr != 0UL && _writer.Log.Nr != log.Nr)
             OnLogFinalized?.Invoke();
         _writer.Begin(log);
-        ChangeSeq = TransSeq = log.GetTransSeq;
+        Seqs.Begin(log.GetTransSeq);
         Generation = CommitStamp + 1;
         HasCheckpoint = false;
         FreedDataBlocks = 0;
