@@ -11,7 +11,7 @@ using ScoutFs.Benchmarks.Latency;
 
 namespace ScoutFs.Benchmarks;
 
-/// <summary>Runs the benchmarks named on the command line; see Benchmarks/README.md.</summary>
+/// <summary>Runs the benchmarks named on the command line; see docs/internals/performance.md.</summary>
 internal static class Program
 {
     private static async Task<int> Main(string[] args)
@@ -42,7 +42,7 @@ internal static class Program
     }
 
     /// <summary>The default configuration: short iterations and allocation counts.</summary>
-    /// <remarks>Each benchmark runs in its own process; Benchmarks/README.md explains why.</remarks>
+    /// <remarks>Each benchmark runs in its own process; docs/internals/performance.md explains why.</remarks>
     private static ManualConfig MakeConfig() => ManualConfig.Create(DefaultConfig.Instance)
         .AddJob(Job.Default
             .WithIterationTime(TimeInterval.FromMilliseconds(250))

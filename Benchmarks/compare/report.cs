@@ -7,7 +7,8 @@
 //
 // FOLDER/figures/NAME.ROUND has one line "figure value unit cpu" per measurement. The report is printed as Markdown
 // and saved in FOLDER as report.md and report.json. FOLDER/worst lists the figures to profile. In PAGE,
-// the report replaces the text between "<!-- begin SECTION -->" and "<!-- end SECTION -->".
+// the report replaces the text between "<!-- begin SECTION -->" and "<!-- end SECTION -->". If other cluster
+// filesystems were measured, comparison.svg is written beside PAGE.
 
 using System;
 using System.Collections.Generic;
@@ -22,6 +23,7 @@ CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
 
 const string Ours = "scoutfs";
 const string Cluster = "cluster";
+const string OldKernelCluster = "cluster61";
 const string Prototype = "prototype";
 const string Device = "device";
 const string Xfs = "xfs";
@@ -108,7 +110,7 @@ var readable = new JsonSerializerOptions
 };
 var measured = new Measurements(Path.Combine(folder, "figures"));
 string[] others = [Prototype, .. fusePeers, "ext4", Xfs, Device];
-string[] earlier = [.. measured.Names.Except([.. frontEnds, .. others])];
+string[] earlier = [.. measured.Names.Except([.. frontEnds, OldKernelCluster, .. others])];
 string[] earlierClusters = [.. earlier.Where(IsCluster)];
 string[] earlierMounts = [.. earlier.Except(earlierClusters)];
 Target[] targets = [.. Targets()];
@@ -134,7 +136,64 @@ int Publish(string path, string name)
     }
 
     File.WriteAllLines(path, [.. lines[..(begin + 1)], "", .. Markdown(isBrief: true), "", .. lines[end..]]);
+    if (clusterPeers.Intersect(measured.Names).Any())
+        File.WriteAllLines(Path.Combine(Path.GetDirectoryName(path)!, "comparison.svg"), Chart());
     return 0;
+}
+
+// One row for each line. A marker shows a peer's speed as a share of the fastest, on a logarithmic axis.
+IEnumerable<string> Chart()
+{
+    const int Left = 280, Decade = 140, Decades = 4, Top = 60, RowHeight = 22, Right = Left + (Decade * Decades);
+    (string Peer, string Color, string Shape)[] styles =
+    [
+        (Xfs, "#777777", "M-1.5,-7h3v14h-3z"),
+        (Ours, "#56b4e9", "M-5,0a5,5 0 1 0 10,0a5,5 0 1 0 -10,0z"),
+        (Cluster, "#0072b2", "M-5,-5h10v10h-10z"),
+        (OldKernelCluster, "#009e73", "M0,-6l6,6l-6,6l-6,-6z"),
+        ("moosefs", "#e69f00", "M0,-6l6,11h-12z"),
+        ("gluster", "#d55e00", "M0,6l6,-11h-12z"),
+    ];
+    var shown = styles.Where(style => measured.Names.Contains(style.Peer)).ToArray();
+    var rows = speeds.Where(line => shown.Any(style => measured.Has(line.Name, style.Peer))).ToArray();
+    int bottom = Top + (rows.Length * RowHeight), width = Right + 40, height = bottom + 45;
+    yield return $"<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 {width} {height}' width='{width}'";
+    yield return "  font-family='sans-serif' font-size='12'>";
+    yield return $"<rect width='{width}' height='{height}' fill='white'/>";
+    foreach (var (index, style) in shown.Index())
+    {
+        yield return Marker(style, Left + (index * 95), 24);
+        yield return Label(Left + (index * 95) + 10, 28, "start", style.Peer);
+    }
+
+    for (int decade = 0; decade <= Decades; decade++)
+    {
+        int x = Right - (decade * Decade);
+        yield return $"<path d='M{x},{Top - 12}V{bottom - 8}' stroke='#bbbbbb'/>";
+        yield return Label(x, bottom + 8, "middle", $"{100 / Math.Pow(10, decade):0.##} %");
+    }
+
+    yield return Label((Left + Right) / 2, bottom + 32, "middle", "Speed as a share of the fastest; right is better");
+    foreach (var (index, (name, title)) in rows.Index())
+    {
+        int y = Top + (index * RowHeight);
+        var present = shown.Where(style => Shown(name, style.Peer) > 0).ToArray();
+        yield return Label(Left - 12, y + 4, "end", title.Replace("`", "", StringComparison.Ordinal));
+        yield return $"<path d='M{Left},{y}H{Right}' stroke='#e8e8e8'/>";
+        foreach (var style in present)
+        {
+            double share = present.Min(other => Ratio(name, style.Peer, other.Peer)!.Value);
+            yield return Marker(style, Right + (int)(Math.Max(Math.Log10(share), -Decades) * Decade), y);
+        }
+    }
+
+    yield return "</svg>";
+
+    static string Label(int x, int y, string anchor, string text) =>
+        $"<text x='{x}' y='{y}' text-anchor='{anchor}'>{text}</text>";
+
+    static string Marker((string Peer, string Color, string Shape) style, int x, int y) =>
+        $"<path transform='translate({x},{y})' d='{style.Shape}' fill='{style.Color}' opacity='0.85'/>";
 }
 
 bool IsCluster(string peer) => peer == Cluster || peer.EndsWith(ClusterSuffix, StringComparison.Ordinal);
@@ -247,10 +306,10 @@ IEnumerable<Target> Speeds(string subject, double wanted, string[] peers, string
     }
 }
 
-// The brief form, which is published, has only the host, the measured speeds and the targets with latency.
+// The brief form, which is published, has only the host and the measured speeds.
 IEnumerable<string> Markdown(bool isBrief)
 {
-    foreach (string line in Lines("machine"))
+    foreach (string line in Lines("machine").Where(line => !isBrief || line.Split(':')[0] != "Commit"))
         yield return $"- {line}";
     foreach (string line in Lines("faults"))
         yield return $"- **{line}**";
@@ -275,9 +334,10 @@ string[] DelayedTables(bool isBrief)
     string[] peers = [Device, Prototype, Xfs, .. frontEnds, .. earlier];
     string[] subjects = [.. frontEnds.Intersect(delayedTargets.Select(target => target.Subject))];
     string[] kinds = ["reads", "writes", "flushes"];
-    string[] brief =
+    string[] brief = PeerTable(["Line", "Workload"], "", WithSpread);
+    return isBrief ? brief :
     [
-        .. PeerTable(["Line", "Workload"], "", WithSpread),
+        .. brief,
         .. Table(
             ["Line", "Target", .. subjects],
             from target in delayedTargets
@@ -289,10 +349,6 @@ string[] DelayedTables(bool isBrief)
                     ? one.Reached + (one.Share < 1 ? " **missed**" : "")
                     : "–"),
             ]),
-    ];
-    return isBrief ? brief :
-    [
-        .. brief,
         .. PeerTable(["CPU time, µs per file or ms per GiB"], ".cpu", (name, peer) => Value(name + ".cpu", peer)),
         .. PeerTable(["p99 latency of a call or file, ms"], ".p99", (name, peer) => Value(name + ".p99", peer)),
         .. PeerTable(
@@ -329,13 +385,18 @@ string WithSpread(string figure, string peer)
 
 string[] MedianTable()
 {
-    string[] all = [Ours, Cluster, .. earlier, .. others];
+    string[] all = [Ours, Cluster, OldKernelCluster, .. earlier, .. others];
     string[] peers = [.. all.Where(peer => figures.Any(one => measured.Has(one.Name, peer)))];
     return Table(
         ["", .. peers],
         from one in figures
         where peers.Any(peer => measured.Has(one.Name, peer))
-        select (string[])[one.Title, .. peers.Select(peer => WithSpread(one.Name, peer))]);
+        select (string[])[one.Title, .. peers.Select(peer => Marked(one.Name, peer))]);
+
+    string Marked(string figure, string peer) =>
+        peer is Cluster or OldKernelCluster && clusterPeers.Any(other => Ratio(figure, peer, other) < 1)
+            ? $"**{WithSpread(figure, peer)}**"
+            : WithSpread(figure, peer);
 }
 
 IEnumerable<string> SpeedTable(string subject, string[] candidates)

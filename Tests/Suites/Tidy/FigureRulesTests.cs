@@ -7,6 +7,7 @@ namespace ScoutFs.Tidy;
 public sealed class FigureRulesTests
 {
     private const string Benchmarks = "Benchmarks/README.md";
+    private const string Parts = "docs/internals/performance.md";
     private const string Sizing = "docs/reference/sizing.md";
 
     private const string SamplePage = """
@@ -18,14 +19,16 @@ public sealed class FigureRulesTests
 
     private static readonly FigureSource[] Sources =
     [
-        new("Unpacking small files", Benchmarks, "untar small files", "scoutfs"),
-        new("Unpacking small files", Benchmarks, "untar small files", "ext4"),
-        new("Finding 1,000 changed files among 10 million", Benchmarks, "finding the 1000 changes, ms", "10⁷"),
+        new("Unpacking small files", Benchmarks, "untar small files", "cluster"),
+        new("Unpacking small files", Benchmarks, "untar small files", "moosefs"),
+        new("Unpacking small files", Benchmarks, "untar small files", "gluster"),
+        new("Unpacking small files", Benchmarks, "untar small files", "xfs"),
+        new("Finding 1,000 changed files among 10 million", Parts, "finding the 1000 changes, ms", "10⁷"),
         new("An uncached lookup", Sizing, "lookup or unlink | in use", "10⁶"),
         new("An uncached lookup", Sizing, "lookup or unlink | in use", "10¹²"),
         new("An uncached lookup", Sizing, "lookup or unlink | empty", "10⁶"),
         new("An uncached lookup", Sizing, "lookup or unlink | empty", "10¹²"),
-        new("Failover after the leader", Benchmarks, "is killed", "Idle: median / maximum, s"),
+        new("Failover after the leader", Parts, "is killed", "Idle: median / maximum, s"),
     ];
 
     [Test]
