@@ -41,7 +41,7 @@ internal sealed record CopyRecord
     /// <summary>It shares its object with other files, so only cleaning of containers may delete that.</summary>
     public bool IsMember => Offset != 0;
 
-    /// <summary>What to tell whoever gets its data, if the file changed while it was read; else null.</summary>
+    /// <summary>The warning for a restore, if the file changed while it was read; else null.</summary>
     public string? FindWarning() => ArchiveKeys.IsBusyContents(Key)
         ? "It changed while it was archived, so its data may mix several versions. Check it before you use it."
         : null;

@@ -37,7 +37,7 @@ internal sealed class CopyEvidence(IObjectStore store, string location, TimeProv
     private const ulong MaxTrialBytes = 8 << 20;
 
     // Other reads wait so long for the first small one, which may save each of them a request.
-    private static readonly TimeSpan TrialPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TrialTimeout = TimeSpan.FromSeconds(1);
 
     // Younger evidence is not renewed. The clocks of nodes may differ by as much.
     private static readonly TimeSpan Resolution = TimeSpan.FromDays(1);
@@ -94,7 +94,7 @@ internal sealed class CopyEvidence(IObjectStore store, string location, TimeProv
         var own = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         if (copy is { IsMapped: false, Bytes: <= MaxTrialBytes }
             && Interlocked.CompareExchange(ref _trial, own.Task, null) is { } trial)
-            await trial.WaitAsync(TrialPatience, time, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await trial.WaitAsync(TrialTimeout, time, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         try
         {
             bool isWitnessed = _readsAssess && !copy.IsMapped;
