@@ -6,6 +6,7 @@ using System.IO;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cli.Shared;
 using ScoutFs.Platform.Processes;
 
 namespace ScoutFs.Cli.Bridge;
@@ -13,8 +14,6 @@ namespace ScoutFs.Cli.Bridge;
 /// <summary>Runs <c>scoutfs-archiver</c> for a cmdlet.</summary>
 internal static class BridgeArchiver
 {
-    private const int ExitUsage = 64;
-
     /// <summary>Runs one command with --json. Its warnings become notes immediately, and its errors the failure.
     /// </summary>
     /// <param name="program">The path of the archiver.</param>
@@ -54,7 +53,7 @@ internal static class BridgeArchiver
         if (process.ExitCode == 0 || (process.ExitCode == 1 && hasAnswered && errors.Count == 0))
             return true;
         output.Fail(
-            process.ExitCode == ExitUsage ? "Invalid" : "Failed",
+            process.ExitCode == CliExitCodes.Usage ? "Invalid" : "Failed",
             errors.Count == 0 ? $"scoutfs-archiver exited with status {process.ExitCode}." : string.Join(' ', errors));
         return false;
     }

@@ -12,15 +12,6 @@ namespace ScoutFs.Cli.Mounts;
 /// <summary>Locates the daemon, <c>scoutfsd</c>.</summary>
 internal static class DaemonPath
 {
-    /// <summary>Returns the path of the archiver, or the expected one if it is not installed.</summary>
-    public static string FindArchiver()
-    {
-        string name = OperatingSystem.IsWindows() ? "scoutfs-archiver.exe" : "scoutfs-archiver";
-        string? searchPath = Environment.GetEnvironmentVariable("PATH");
-        return ListPlaces(AppContext.BaseDirectory, "ScoutFs.Archiver", name, searchPath)
-            .FirstOrDefault(File.Exists) ?? Path.Combine(AppContext.BaseDirectory, name);
-    }
-
     /// <summary>Environment variable that overrides the daemon's path.</summary>
     public const string Variable = "SCOUTFSD";
 
@@ -68,6 +59,15 @@ internal static class DaemonPath
         }
 
         return program;
+    }
+
+    /// <summary>Returns the path of the archiver, or the expected one if it is not installed.</summary>
+    public static string FindArchiver()
+    {
+        string name = OperatingSystem.IsWindows() ? "scoutfs-archiver.exe" : "scoutfs-archiver";
+        string? searchPath = Environment.GetEnvironmentVariable("PATH");
+        return ListPlaces(AppContext.BaseDirectory, "ScoutFs.Archiver", name, searchPath)
+            .FirstOrDefault(File.Exists) ?? Path.Combine(AppContext.BaseDirectory, name);
     }
 
     /// <summary>Sets the execute bits, which .NET tool packages do not preserve.</summary>

@@ -49,6 +49,7 @@ internal sealed class CopyEvidence(IObjectStore store, string location, TimeProv
     private readonly ConcurrentDictionary<string, (EvidenceNote Note, long Since)> _cached = new();
     private readonly KeyedLock<string> _saving = new();
     private readonly RareObjects _notes = new(store, time);
+    private readonly TaskCompletionSource _trial = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _lock = new();
 
     // Guarded by _lock. The starts of the pieces that were read, their bytes, and the time of the first.
@@ -59,7 +60,9 @@ internal sealed class CopyEvidence(IObjectStore store, string location, TimeProv
 
     // The store's response to a read has said the same as its assessment.
     private volatile bool _readsAssess;
-    private Task? _trial;
+
+    // Interlocked: a read has become the trial.
+    private bool _hasTrial;
 
     /// <summary>The last object that was assessed has no version, so each release reads its copy.</summary>
     public bool? LacksVersions { get; set; }
@@ -91,10 +94,10 @@ internal sealed class CopyEvidence(IObjectStore store, string location, TimeProv
     /// the bytes; null if there is none.</summary>
     public async Task<Assessment?> AssessReadAsync(CopyRecord copy, Func<Task> read, CancellationToken end)
     {
-        var own = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        if (copy is { IsMapped: false, Bytes: <= MaxTrialBytes }
-            && Interlocked.CompareExchange(ref _trial, own.Task, null) is { } trial)
-            await trial.WaitAsync(TrialTimeout, time, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        bool isSmall = copy is { IsMapped: false, Bytes: <= MaxTrialBytes };
+        bool isTrial = isSmall && !Interlocked.Exchange(ref _hasTrial, true);
+        if (isSmall && !isTrial)
+            await _trial.Task.WaitAsync(TrialTimeout, time, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         try
         {
             bool isWitnessed = _readsAssess && !copy.IsMapped;
@@ -108,7 +111,8 @@ internal sealed class CopyEvidence(IObjectStore store, string location, TimeProv
         }
         finally
         {
-            own.SetResult();
+            if (isTrial)
+                _trial.SetResult();
         }
     }
 

@@ -304,7 +304,7 @@ internal sealed class NameBinder(
             return null;
         string path = $@"{directory}\{map.Decode(entry.Name)}";
         var found = await paths.FollowAsync(path, new byte[NameLookup.BufferBytes], false, cancellationToken);
-        var parent = open.FindHolder(open.KeyOf(path[..Math.Max(1, PathParts.NameStart(path) - 1)]));
+        var parent = open.FindHolder(open.KeyOf(PathParts.ParentOf(path)));
         return found.Status == NtStatus.Success && found.Ino == file.Ino && open.FindHolder(open.KeyOf(path)) is null
             && (parent is null || parent.Ino == found.Directory) && open.ListStaleDirectories(found, false) is null
             ? path

@@ -430,11 +430,10 @@ internal sealed class OpenFiles(UpcaseTable upcase)
         if (ListStaleDirectories(target, includesLast: false)?.Exists(static old => old.IsRenameTarget) == true)
             return true;
         var (directory, path) = (target.Directory, PathAlias.Strip(target.Path));
-        var key = KeyOf(path[..Math.Max(1, PathParts.NameStart(path) - 1)]);
         lock (_mutex)
         {
-            return _unkeyedTargets.Exists(
-                file => file.Ino != directory && !file.HasNoHandle && KeyOf(PathAlias.Strip(file.Path)) == key);
+            return _unkeyedTargets.Exists(file => file.Ino != directory && !file.HasNoHandle
+                && KeyOf(PathAlias.Strip(file.Path)) == KeyOf(PathParts.ParentOf(path)));
         }
     }
 

@@ -8,6 +8,9 @@ internal static class PathParts
     /// <summary>Returns the start index of the last component.</summary>
     public static int NameStart(string path) => path.LastIndexOf('\\') + 1;
 
+    /// <summary>Returns the path of the directory that contains the last component.</summary>
+    public static string ParentOf(string path) => path[..Math.Max(1, NameStart(path) - 1)];
+
     /// <summary>Returns the end index of the last component, excluding any stream name.</summary>
     public static int NameEnd(string path) => NameEnd(path, NameStart(path));
 

@@ -1,23 +1,18 @@
 using System;
 using System.Collections.Generic;
-using System.Linq;
 using System.Threading;
 using ScoutFs.Driver.WinFsp.Names;
 
 namespace ScoutFs.Driver.WinFsp.Waiting;
 
-/// <summary>The opens that were answered with a reparse, and that Windows has not sent again yet. Thread-safe.
+/// <summary>The opens that were recently answered with a reparse, so that Windows sends them again. Thread-safe.
 /// </summary>
 /// <param name="lifetime">When to forget one. Windows can also fail an open instead of sending it again.</param>
 /// <param name="time">The clock.</param>
 internal sealed class ResentOpens(TimeSpan lifetime, TimeProvider time)
 {
     private readonly Lock _mutex = new();
-    private readonly List<(string Path, int ProcessId, ulong Tag, long Timestamp)> _opens = [];
-
-    // An arrival may be another thread's open of the same path, so it does not prove that the resent one has arrived.
-    private readonly Queue<(string Path, int ProcessId, long Timestamp)> _recent = [];
-    private readonly Queue<(string Path, int ProcessId, long Timestamp)> _suspects = [];
+    private readonly List<Open> _opens = [];
     private volatile bool _hasOpens;
 
     /// <summary>Whether there may be any.</summary>
@@ -28,9 +23,7 @@ internal sealed class ResentOpens(TimeSpan lifetime, TimeProvider time)
     {
         lock (_mutex)
         {
-            path = PathAlias.Strip(path);
-            _opens.Add((path, processId, tag, time.GetTimestamp()));
-            _recent.Enqueue((path, processId, time.GetTimestamp()));
+            _opens.Add(new Open(PathAlias.Strip(path), processId, tag, time.GetTimestamp()));
             RemoveExpired();
         }
     }
@@ -43,12 +36,9 @@ internal sealed class ResentOpens(TimeSpan lifetime, TimeProvider time)
         lock (_mutex)
         {
             RemoveExpired();
-            int index = _opens.FindIndex(open => open.ProcessId == processId && open.Path == path);
-            if (index < 0)
-                return 0;
-            ulong tag = _opens[index].Tag;
-            _opens.RemoveAt(index);
-            return tag;
+            var found = _opens.Find(open => open.ProcessId == processId && open.Path == path && IsAwaited(open));
+            found?.HasArrived = true;
+            return found?.Tag ?? 0;
         }
     }
 
@@ -58,7 +48,8 @@ internal sealed class ResentOpens(TimeSpan lifetime, TimeProvider time)
         lock (_mutex)
         {
             RemoveExpired();
-            return _opens.FindAll(open => IsBelow(open.Path, root)).ConvertAll(static open => open.ProcessId);
+            return _opens.FindAll(open => IsAwaited(open) && IsBelow(open.Path, root))
+                .ConvertAll(static open => open.ProcessId);
         }
     }
 
@@ -68,9 +59,11 @@ internal sealed class ResentOpens(TimeSpan lifetime, TimeProvider time)
     {
         lock (_mutex)
         {
-            RemoveExpired();
-            foreach (var open in _recent.Where(open => IsBelow(open.Path, root) && mayOwnHandle(open.ProcessId)))
-                _suspects.Enqueue(open with { Timestamp = time.GetTimestamp() });
+            foreach (var open in _opens)
+            {
+                if (IsRecent(open.SentAt) && IsBelow(open.Path, root) && mayOwnHandle(open.ProcessId))
+                    open.SuspectedAt = time.GetTimestamp();
+            }
         }
     }
 
@@ -80,9 +73,10 @@ internal sealed class ResentOpens(TimeSpan lifetime, TimeProvider time)
         lock (_mutex)
         {
             RemoveExpired();
-            foreach (var open in _suspects)
+            foreach (var open in _opens)
             {
-                if (open.ProcessId == processId && path.AsSpan(PathAlias.LengthIn(path)).SequenceEqual(open.Path))
+                if (open.ProcessId == processId && IsRecent(open.SuspectedAt)
+                    && path.AsSpan(PathAlias.LengthIn(path)).SequenceEqual(open.Path))
                     return true;
             }
 
@@ -93,17 +87,21 @@ internal sealed class ResentOpens(TimeSpan lifetime, TimeProvider time)
     private static bool IsBelow(string path, string root) =>
         path.StartsWith(root, StringComparison.OrdinalIgnoreCase) && path.AsSpan(root.Length) is ['\\' or ':', ..];
 
-    private void RemoveExpired(Queue<(string Path, int ProcessId, long Timestamp)> opens)
-    {
-        while (opens.TryPeek(out var oldest) && time.GetElapsedTime(oldest.Timestamp) > lifetime)
-            _ = opens.Dequeue();
-    }
+    private bool IsRecent(long? timestamp) => timestamp is { } since && time.GetElapsedTime(since) <= lifetime;
+
+    private bool IsAwaited(Open open) => !open.HasArrived && IsRecent(open.SentAt);
 
     private void RemoveExpired()
     {
-        _ = _opens.RemoveAll(open => time.GetElapsedTime(open.Timestamp) > lifetime);
-        RemoveExpired(_recent);
-        RemoveExpired(_suspects);
-        _hasOpens = _recent.Count + _suspects.Count > 0;
+        _ = _opens.RemoveAll(open => !IsRecent(open.SuspectedAt ?? open.SentAt));
+        _hasOpens = _opens.Count > 0;
+    }
+
+    private sealed record Open(string Path, int ProcessId, ulong Tag, long SentAt)
+    {
+        // The arrival may have been another thread's open of the same path, so this one can still become suspect.
+        public bool HasArrived { get; set; }
+
+        public long? SuspectedAt { get; set; }
     }
 }
