@@ -14,7 +14,8 @@ public static class SpaceDemandCalls
     /// <remarks>Applications wait only while an agent calls this in a loop. It returns after a new demand, or within 2
     /// seconds.</remarks>
     /// <param name="volume">The volume.</param>
-    /// <param name="outlook">The answer, which lasts for 20 seconds or until the call is canceled.</param>
+    /// <param name="outlook">The answer, which lasts for 2 minutes, or until the call is canceled or the volume is
+    /// disposed.</param>
     /// <param name="lastId">The last demand to which an answer applies that ends its wait.</param>
     /// <param name="recallBytes">Space that this agent needs for its recalls, which other agents may free.</param>
     /// <param name="cancellationToken">Cancels the call.</param>

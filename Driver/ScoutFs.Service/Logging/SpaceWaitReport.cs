@@ -55,7 +55,7 @@ internal sealed class SpaceWaitReport
 
     private static string CauseOf(SpaceOutlook outlook) => outlook switch
     {
-        SpaceOutlook.None => "The archiver has stopped. Start \"scoutfs-archiver run\".",
+        SpaceOutlook.None => "The archiver has stopped or does not respond. Start \"scoutfs-archiver run\".",
         SpaceOutlook.NothingReleasable =>
             "The archiver may release no further file; its log says why. Unpin or delete files, or grow the volume.",
         SpaceOutlook.StoreUnavailable =>

@@ -18,13 +18,15 @@ public readonly record struct SpaceDemand(ulong Id, ulong Ino, ulong Bytes);
 public sealed class SpaceDemands(TimeProvider time)
 {
     private static readonly TimeSpan DemandLifetime = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan AnswerLifetime = TimeSpan.FromSeconds(20);
+
+    // An agent that is connected but silent may only be stalled, as on a host that swaps.
+    private static readonly TimeSpan AnswerLifetime = TimeSpan.FromMinutes(2);
 
     private readonly Lock _mutex = new();
 
     // Guarded by _mutex.
     private readonly SortedDictionary<ulong, (SpaceDemand Demand, long RepeatedAt)> _demands = [];
-    private (SpaceOutlook Outlook, ulong LastId, long At) _answer;
+    private (SpaceOutlook Outlook, ulong LastId, long At, CancellationToken Disconnected) _answer;
     private TaskCompletionSource? _next;
     private ulong _lastId;
 
@@ -34,17 +36,21 @@ public sealed class SpaceDemands(TimeProvider time)
         get
         {
             lock (_mutex)
-                return _answer.Outlook != SpaceOutlook.None && time.GetElapsedTime(_answer.At) < AnswerLifetime;
+            {
+                return _answer is { Outlook: not SpaceOutlook.None, Disconnected.IsCancellationRequested: false }
+                    && time.GetElapsedTime(_answer.At) < AnswerLifetime;
+            }
         }
     }
 
     /// <summary>Records the agent's answer.</summary>
     /// <param name="outlook">The answer; None if the agent is gone.</param>
     /// <param name="lastId">The last demand to which a final answer applies.</param>
-    public void Answer(SpaceOutlook outlook, ulong lastId)
+    /// <param name="disconnected">Is canceled when the agent's connection ends, which ends the answer.</param>
+    public void Answer(SpaceOutlook outlook, ulong lastId, CancellationToken disconnected)
     {
         lock (_mutex)
-            _answer = (outlook, lastId, time.GetTimestamp());
+            _answer = (outlook, lastId, time.GetTimestamp(), disconnected);
     }
 
     /// <summary>Lists the current demands.</summary>

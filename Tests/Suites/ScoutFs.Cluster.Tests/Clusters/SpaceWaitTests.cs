@@ -61,17 +61,34 @@ internal sealed class SpaceWaitTests
     [Test]
     public void Write_ThatWaits_IsEnded([Values("signal", "agent", "node")] string cause) => Run(async site =>
     {
-        site.Outlooks[2] = SpaceOutlook.Releasing;
+        using var connection = new CancellationTokenSource();
+        (site.Outlooks[2], site.Disconnected) = (SpaceOutlook.Releasing, connection.Token);
         using var signal = new CancellationTokenSource(TimeSpan.FromSeconds(cause == "signal" ? 6 : 999), site.Time);
         var writing = site.WriteAsync(signal.Token);
         await site.SleepAsync(5);
         Assert.That(site.Writer.FindWaiting(site.Ino, blocksWriters: true), Is.Not.Zero);
         site.Outlooks[2] = SpaceOutlook.None;
+        if (cause == "agent")
+            await connection.CancelAsync();
         if (cause == "node")
             site.Nodes[2].Kill();
         var (error, seconds) = await writing;
         Assert.That(error, Is.EqualTo(cause == "signal" ? FsError.Cancelled : FsError.NoSpace));
         Assert.That((seconds < 45, site.Writer.SpaceWaits.List().Count), Is.EqualTo((true, 0)));
+    });
+
+    [TestCase(100, FsError.None)]
+    [TestCase(130, FsError.NoSpace)]
+    public void Write_WhileTheAgentIsStalled_WaitsForTwoMinutes(int seconds, FsError expected) => Run(async site =>
+    {
+        site.Outlooks[2] = SpaceOutlook.Releasing;
+        var writing = site.WriteAsync(None);
+        site.Outlooks[2] = SpaceOutlook.None;
+
+        await site.SleepAsync(seconds);
+        Assert.That((await site.Nodes[2].Node.Fs.TruncateAsync(site.Filler, 0, None)).Error, Is.EqualTo(FsError.None));
+
+        Assert.That((await writing).Error, Is.EqualTo(expected));
     });
 
     private static void Run(Func<Site, Task> test)
@@ -102,6 +119,8 @@ internal sealed class SpaceWaitTests
         public FileSystem Writer => nodes[1].Node.Fs;
 
         public SpaceOutlook[] Outlooks { get; } = new SpaceOutlook[3];
+
+        public CancellationToken Disconnected { get; set; }
 
         public List<SpaceWait> Refusals { get; } = [];
 
@@ -138,7 +157,7 @@ internal sealed class SpaceWaitTests
         private void Answer()
         {
             foreach (var (node, outlook) in nodes.Zip(Outlooks).Where(static one => one.Second != SpaceOutlook.None))
-                node.Node.Fs.SpaceWaits.Demands.Answer(outlook, ulong.MaxValue);
+                node.Node.Fs.SpaceWaits.Demands.Answer(outlook, ulong.MaxValue, Disconnected);
         }
     }
 }

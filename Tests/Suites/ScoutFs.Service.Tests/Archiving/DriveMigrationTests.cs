@@ -22,15 +22,21 @@ internal sealed class DriveMigrationTests
         {
             // As CopyFile does, with a preallocation, with large writes, and with small ones.
             var (path, text) = ($"/{number:d3}", TextOf(number));
-            Assert.That(drive.Files.Write(path, number % 3 == 0 ? text : ""), Is.Zero, drive.Messages);
+            await RequireAsync(drive.Files.Write(path, number % 3 == 0 ? text : ""));
             if (number % 3 == 1)
-                Assert.That(drive.Files.Resize(path, FileBytes), Is.Zero, drive.Messages);
+                await RequireAsync(drive.Files.Resize(path, FileBytes));
             for (int at = 0; number % 3 != 0 && at < FileBytes; at += 1 << 20)
-                Assert.That(drive.Files.WriteAt(path, at, text.Substring(at, 1 << 20)), Is.Zero, drive.Messages);
+                await RequireAsync(drive.Files.WriteAt(path, at, text.Substring(at, 1 << 20)));
             end.ThrowIfCancellationRequested();
         }
 
         Assert.That(numbers.Where(number => drive.Files.Read($"/{number:d3}", FileBytes) != TextOf(number)), Is.Empty);
+
+        async Task RequireAsync(uint error)
+        {
+            if (error != 0)
+                Assert.Fail($"Error {error}. {(await drive.Node.GetStatusAsync(end)).SpaceRefusal}\n{drive.Messages}");
+        }
     }
 
     [Test]
