@@ -121,7 +121,7 @@ internal sealed class ShareClaims(FileSystem fs, OpenFiles open, TimeProvider ti
                 return false;
             bool isListed = patterns.Find(lookup.Name) is not null;
 
-            // The asynchronous path warns that the file is unprotected.
+            // The asynchronous path refuses the open.
             if (isListed && !_shares.IsServed)
                 return false;
             bits |= isListed ? SingleWriterBits : 0;
@@ -190,12 +190,15 @@ internal sealed class ShareClaims(FileSystem fs, OpenFiles open, TimeProvider ti
     public Action<ulong>? ClaimOnCreation(ShareBits bits, bool isDirectory) =>
         _shares is null || bits == ShareBits.None ? null : ClaimOnCreation(_shares, bits, isDirectory);
 
-    /// <summary>Logs that a single-writer file is unprotected, if it is. One report covers all files, because databases
-    /// create a journal for every transaction.</summary>
-    public void ReportIfUnprotected(string path, string pattern)
+    /// <summary>Whether the writer of a single-writer file must be refused, because the leader cannot exclude others.
+    /// One report covers all files, because databases create a journal for every transaction.</summary>
+    public bool RefusesUnprotected(string path, string pattern)
     {
-        if (!_shares!.IsServed && IsReportDue(FormatConstants.RootIno, 0))
+        if (_shares!.IsServed)
+            return false;
+        if (IsReportDue(FormatConstants.RootIno, 0))
             _events.WriterUnprotected(path, pattern);
+        return true;
     }
 
     private static Action<ulong> ClaimOnCreation(IShareModes shares, ShareBits bits, bool isDirectory) => ino =>
@@ -227,6 +230,8 @@ internal sealed class ShareClaims(FileSystem fs, OpenFiles open, TimeProvider ti
             if (error != FsError.None)
                 return StatusMap.Of(error);
             pattern = patterns.Find(entry.Name);
+            if (pattern is not null && RefusesUnprotected(file.Path, pattern))
+                return NtStatus.SharingViolation;
         }
 
         var claim = new ShareClaim(ShareKeyOf(file), pattern is null ? bits : bits | SingleWriterBits);
@@ -248,8 +253,6 @@ internal sealed class ShareClaims(FileSystem fs, OpenFiles open, TimeProvider ti
 
         if (pattern is not null && status == NtStatus.SharingViolation && !conflictsHere)
             ReportRefusal(file, pattern);
-        else if (pattern is not null && status == NtStatus.Success)
-            ReportIfUnprotected(file.Path, pattern);
         return new(status, claim);
     }
 

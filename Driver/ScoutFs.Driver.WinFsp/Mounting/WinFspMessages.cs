@@ -144,8 +144,9 @@ internal static partial class WinFspMessages
     [LoggerMessage(
         6151,
         LogLevel.Warning,
-        "{Path} matches the single-writer pattern {Pattern}, but the leader runs the Linux module or lacks share "
-        + "modes, and cannot exclude writers on other nodes. Use such files from one node at a time")]
+        "{Path} cannot be opened for writing: it matches the single-writer pattern {Pattern}, and the leader runs the "
+        + "Linux module or lacks share modes. Let another node lead, or change the patterns with "
+        + "\"scoutfs single-writer\"")]
     public static partial void WriterUnprotected(this ILogger log, string path, string pattern);
 
     [LoggerMessage(

@@ -147,6 +147,8 @@ internal sealed class FileCreator(
             if (status != NtStatus.Success)
                 return status;
             string? pattern = patterns?.Find(name.AsSpan(0, bytes));
+            if (pattern is not null && _sharing.RefusesUnprotected(creation.Path, pattern))
+                return NtStatus.SharingViolation;
             if (pattern is not null)
                 bits |= ShareClaims.SingleWriterBits;
             var claimNew = _sharing.ClaimOnCreation(bits, isDirectory);
@@ -220,8 +222,6 @@ internal sealed class FileCreator(
             _ = await _sharing.Ancestors.ClaimAsync(opened.Value.File, found.Ancestors, cancellationToken);
             if (isDirectory)
                 _remoteChanges?.Watch(found.Directory);
-            if (pattern is not null)
-                _sharing.ReportIfUnprotected(path, pattern);
             if (allocatedBytes == 0)
                 return opened;
             _open.SetAllocation(opened.Value.File, allocatedBytes);

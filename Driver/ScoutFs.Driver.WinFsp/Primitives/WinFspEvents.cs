@@ -12,8 +12,8 @@ internal sealed class WinFspEvents
     /// node that has it open.</summary>
     public Action<string, string, string> WriterRefused { get; set; } = static (_, _, _) => { };
 
-    /// <summary>Called with the path of a file that is opened for writing under a leader that cannot exclude other
-    /// writers, and the pattern that it matches.</summary>
+    /// <summary>Called with the path of a file whose open for writing is refused because the leader cannot exclude
+    /// other writers, and the pattern that it matches.</summary>
     public Action<string, string> WriterUnprotected { get; set; } = static (_, _) => { };
 
     /// <summary>Called with a path that cannot be opened because the file that had it before is still open.</summary>

@@ -7,6 +7,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
 using NUnit.Framework;
+using ScoutFs.Cluster.Sessions;
 using ScoutFs.Driver;
 using ScoutFs.Driver.WinFsp.Handles;
 using ScoutFs.Driver.WinFsp.Mounting;
@@ -53,6 +54,26 @@ internal sealed partial class CrossDriveTests
         Assert.That(leader, Is.Not.Null, obstacle);
         Assert.That(TryOpen(drives[1], @"X:\Shop0.sqlite", ReadWrite), Is.EqualTo(SharingViolation));
         Expect(drives[0].Calls.CloseHandle(held), TryOpen(drives[1], @"X:\Shop0.sqlite", ReadWrite));
+        await LeaveAsync(images, drives);
+    }
+
+    [Test]
+    public async Task Database_UnderALeaderWithoutShareModes_IsOnlyRead()
+    {
+        using var images = await FormatAsync();
+        var log = new MessageLog();
+        var drives = await Task.WhenAll(Enumerable.Range(0, Nodes).Select(
+            slot => WindowsDrive.JoinAsync(images, slot, log, features: LinkFeatures.None)));
+        var member = drives.First(static drive => !drive.Node!.IsLeading);
+
+        uint created = member.Calls.CreateFile(@"X:\shop.sqlite", ReadWrite, ShareAll, FileMode.CreateNew, out _);
+        member.Write(@"X:\draft", "text");
+        Expect(member.Calls.MoveFileEx(@"X:\draft", @"X:\shop.sqlite"));
+
+        Assert.That(created, Is.EqualTo(SharingViolation));
+        Assert.That(TryOpen(member, @"X:\shop.sqlite", ReadWrite), Is.EqualTo(SharingViolation));
+        Assert.That(member.Read(@"X:\shop.sqlite"), Is.EqualTo("text"));
+        Assert.That(log.Lines, Has.One.Contain("lacks share modes"));
         await LeaveAsync(images, drives);
     }
 

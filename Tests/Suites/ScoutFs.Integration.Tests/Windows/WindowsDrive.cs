@@ -12,6 +12,7 @@ using NUnit.Framework;
 using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Runtime.Network;
+using ScoutFs.Cluster.Sessions;
 using ScoutFs.Devices;
 using ScoutFs.Driver.WinFsp.Mounting;
 using ScoutFs.Driver.WinFsp.Settings;
@@ -70,8 +71,13 @@ internal sealed class WindowsDrive : IAsyncDisposable
     /// <param name="slot">Its quorum slot; null: none.</param>
     /// <param name="log">Receives the messages of the front end.</param>
     /// <param name="wrapMeta">Returns the metadata device that the node uses.</param>
+    /// <param name="features">What its hello offers.</param>
     public static async Task<WindowsDrive> JoinAsync(
-        CliImages images, int? slot, ILogger? log = null, Func<IBlockDevice, IBlockDevice>? wrapMeta = null)
+        CliImages images,
+        int? slot,
+        ILogger? log = null,
+        Func<IBlockDevice, IBlockDevice>? wrapMeta = null,
+        LinkFeatures features = LinkFeatures.All)
     {
         var options = DeviceOpenOptions.ForWriting with { Exclusive = false };
         var meta = TestDisk.OpenPath(images.Meta, options);
@@ -79,7 +85,10 @@ internal sealed class WindowsDrive : IAsyncDisposable
         var super = await OfflineVolume.ReadSuperAsync(
             meta, isMeta: true, AlignedBuffer.Create(FormatConstants.SmallBlockBytes), CancellationToken.None);
         QuorumSlot? own = slot is { } nr ? QuorumSlot.Of(super.QuorumConfig)[nr] : null;
-        var network = new GrpcNodeNetwork(own, super.Header.Fsid, credentials: null, NullLogger.Instance);
+        var network = new GrpcNodeNetwork(own, super.Header.Fsid, credentials: null, NullLogger.Instance)
+        {
+            Features = features,
+        };
         await network.ListenAsync(CancellationToken.None);
         var (error, node, message) = await ClusterNode.StartAsync(
             wrapMeta?.Invoke(meta) ?? meta,
