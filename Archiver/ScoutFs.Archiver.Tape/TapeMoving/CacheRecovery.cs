@@ -123,7 +123,9 @@ internal sealed class CacheRecovery(TapePool pool)
             await Cache.DeleteAsync(key, end);
         var at = DateTimeOffset.FromUnixTimeMilliseconds(last.Checkpoint?.Sequence ?? last.Sequence);
         return string.Join(' ', [
-            $"The cache has the archive as of {at:u}, from {last.Barcode}.", .. gaps,
+            $"The cache has the archive as of {at:u}, from {last.Barcode}.",
+            "If data went to tape later, its cartridge is not in the library: import it, empty the cache, and repeat.",
+            .. gaps,
             "Run \"scoutfs-archiver run --once\" and \"verify\", or \"rebuild\" if the volume is lost too."]);
     }
 

@@ -1,5 +1,4 @@
 using System;
-using System.Collections.Generic;
 using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
@@ -22,7 +21,8 @@ internal sealed class WritePass(WriteOrder order, TapeCounters counters, TimePro
     /// <summary>Gets the first progress, and returns when the order's sequence is in the cartridge's record.</summary>
     public required Func<WriteProgress, Task> Begin { get; init; }
 
-    /// <summary>Gets the progress after each bundle that was read back. It must not block.</summary>
+    /// <summary>Gets the progress after the flush, and after each bundle that was read back. It must not block.
+    /// </summary>
     public required Action<WriteProgress> Advance { get; init; }
 
     /// <summary>Whether another task waits for the drive.</summary>
@@ -36,20 +36,26 @@ internal sealed class WritePass(WriteOrder order, TapeCounters counters, TimePro
         var progress = new WriteProgress(tape.EndFile, [], []) { HasPartitions = tape.HasPartitions };
         await Begin(progress);
 
-        var bundles = new List<Bundle>();
-        for (long start = time.GetTimestamp(); bundles.Count < order.Bundles.Count && !tape.IsNearEnd;)
+        for (long start = time.GetTimestamp(); progress.Blocks.Count < order.Bundles.Count && !tape.IsNearEnd;)
         {
             if (time.GetElapsedTime(start) > Turn && ShouldYield())
                 break;
             progress = progress with { Blocks = [.. progress.Blocks, tape.EndBlock] };
-            bundles.Add(order.LayOut(bundles.Count, progress));
-            await BundleWriter.WriteAsync(tape, bundles[^1], Open, bytes => counters.Written.Add(bytes), end);
+            var bundle = order.LayOut(progress.Blocks.Count - 1, progress);
+            await BundleWriter.WriteAsync(tape, bundle, Open, bytes => counters.Written.Add(bytes), end);
         }
 
         await tape.FlushAsync();
-        progress = progress with { IsNearEnd = tape.IsNearEnd };
-        foreach (var bundle in bundles)
+        Advance(progress = progress with { IsNearEnd = tape.IsNearEnd, IsFlushed = true });
+        return await ReadBackAsync(tape, progress, end);
+    }
+
+    /// <summary>Reads back the rest of a pass that was flushed, in any drive, and returns its last progress.</summary>
+    public async Task<WriteProgress> ReadBackAsync(MountedTape tape, WriteProgress progress, CancellationToken end)
+    {
+        while (progress.Counts.Count < progress.Blocks.Count)
         {
+            var bundle = order.LayOut(progress.Counts.Count, progress);
             int count = await tape.ReadBackAsync(bundle, bytes => counters.Read.Add(bytes), end);
             Advance(progress = progress with { Counts = [.. progress.Counts, count] });
         }

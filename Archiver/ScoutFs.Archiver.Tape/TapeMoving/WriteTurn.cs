@@ -28,6 +28,9 @@ internal sealed class WriteTurn(
     private Task _recording = Task.CompletedTask;
     private int _recordedCount;
 
+    // A pass that was flushed, and whose read-back has not ended.
+    private (WriteOrder Order, WriteProgress Progress)? _unverified;
+
     /// <summary>The objects that are on tape now.</summary>
     public HashSet<BundleEntry> Done { get; } = [];
 
@@ -37,17 +40,25 @@ internal sealed class WriteTurn(
     /// <summary>One that has filled an empty cartridge.</summary>
     public BundleEntry? TooLarge { get; private set; }
 
-    /// <summary>Writes with a drive of this host.</summary>
-    public Task RunAsync(MountedTape tape, Cartridge cartridge, CancellationToken end) => RunAsync(
-        cartridge,
-        async order => (await new WritePass(order, pool.Counters, pool.Time)
+    /// <summary>Writes with a drive of this host, or reads back what a failed drive or host has written.</summary>
+    public Task RunAsync(MountedTape tape, Cartridge cartridge, CancellationToken end)
+    {
+        return _unverified is var (written, _)
+            && (cartridge.Label, cartridge.Sequence) == (written.Cartridge.Label, written.Sequence)
+                ? FinishAsync(written, ReadBackAsync, end)
+                : RunAsync(cartridge, async order => (await MakePass(order).RunAsync(tape, end), null), end);
+
+        async Task<(WriteProgress, TapeException?)> ReadBackAsync(WriteOrder order) =>
+            (await MakePass(order).ReadBackAsync(tape, _unverified!.Value.Progress, end), null);
+
+        WritePass MakePass(WriteOrder order) => new(order, pool.Counters, pool.Time)
         {
             Open = entry => snapshot.OpenAsync(entry, end),
             Begin = _ => BeginAsync(order, end),
             Advance = progress => Advance(order, progress, end),
             ShouldYield = tape.ShouldYield,
-        }.RunAsync(tape, end), null),
-        end);
+        };
+    }
 
     /// <summary>Has another host write.</summary>
     public Task RunAsync(DriveLender.Loan loan, Cartridge cartridge, Func<bool> shouldYield, CancellationToken end) =>
@@ -73,12 +84,27 @@ internal sealed class WriteTurn(
         {
             LastCheckpoint = await pool.FindLastCheckpointAsync(end),
         };
-        (_recording, _recordedCount) = (Task.CompletedTask, 0);
+        (_recording, _recordedCount, _unverified) = (Task.CompletedTask, 0, null);
+        await FinishAsync(order, write, end);
+    }
+
+    private async Task FinishAsync(
+        WriteOrder order,
+        Func<WriteOrder, Task<(WriteProgress Progress, TapeException? SourceFault)>> pass,
+        CancellationToken end)
+    {
         try
         {
-            var (progress, sourceFault) = await write(order);
+            var (progress, sourceFault) = await pass(order);
+            _unverified = null;
             await _recording.WaitAsync(CancellationToken.None);
             await JudgeAsync(order, progress, sourceFault, end);
+        }
+        catch (TapeException exception) when (exception.Fault == TapeFault.Medium)
+        {
+            // What one drive cannot read may be a weak recording, so it is written again.
+            _unverified = null;
+            throw;
         }
         finally
         {
@@ -91,6 +117,7 @@ internal sealed class WriteTurn(
 
     private void Advance(WriteOrder order, WriteProgress progress, CancellationToken end)
     {
+        _unverified = progress.IsFlushed ? (order, progress) : null;
         for (; _recordedCount < progress.Counts.Count; _recordedCount++)
         {
             var (before, index) = (_recording, _recordedCount);

@@ -130,6 +130,10 @@ internal sealed partial class TapeCache(IObjectStore medium, TimeProvider time, 
     {
         var status = await medium.TryReadJsonAsync(TapeKeys.Status, TapeJson.Default.TapeStatus, end)
             ?? new TapeStatus("", [], [], [], [], false);
-        return time.GetUtcNow() - status.Time < MaxStatusAge ? status : status.AsStopped();
+        var age = time.GetUtcNow() - status.Time;
+        return (age < MaxStatusAge ? status : status.AsStopped()) with
+        {
+            SilentSince = age > 2 * TapeStatus.Interval ? status.Time : null,
+        };
     }
 }

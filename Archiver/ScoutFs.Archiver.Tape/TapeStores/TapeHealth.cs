@@ -27,6 +27,13 @@ internal static class TapeHealth
         bool isRunning = status.Time is not null, isOverdue = false;
         List<string> problems = [.. status.Problems];
         problems.AddRange(status.Conflicts ?? []);
+        if (status.SilentSince is { } since)
+        {
+            problems.Add(
+                $"The tape mover on {status.Host} has not reported since {since:u}, and no other has taken over. It is "
+                + "paused or has died, or its clock is wrong. Restart \"scoutfs-archiver run\" there.");
+        }
+
         var drives = await cache.ReadDrivesAsync(end);
         problems.AddRange(drives.Select(drive => drive.FindProblem()).OfType<string>());
         if (drives.Count > 0 && drives.All(drive => drive.IsDisabled))

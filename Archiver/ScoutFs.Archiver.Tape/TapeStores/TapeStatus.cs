@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Text.Json.Serialization;
 using ScoutFs.Tape.Libraries;
 
 namespace ScoutFs.Archiver.TapeStores;
@@ -25,6 +26,10 @@ internal sealed record TapeStatus(
 
     /// <summary>When it was published; null: the mover has stopped.</summary>
     public DateTimeOffset? Time { get; init; }
+
+    /// <summary>When a mover that has not announced its stop was last heard; null: it is not overdue.</summary>
+    [JsonIgnore]
+    public DateTimeOffset? SilentSince { get; init; }
 
     /// <summary>Why drives are left to other users; null in the status of a version before 1.3.0.</summary>
     public IReadOnlyList<string>? Conflicts { get; init; }

@@ -11,6 +11,9 @@ internal sealed record WriteProgress(int FirstFile, IReadOnlyList<int> Counts, I
     /// <summary>The drive has warned that the tape is about to end.</summary>
     public bool IsNearEnd { get; init; }
 
+    /// <summary>All bundles are on the tape, so any drive can read them back.</summary>
+    public bool IsFlushed { get; init; }
+
     /// <summary>Only the first partition of the cartridge is used.</summary>
     public bool HasPartitions { get; init; }
 }

@@ -16,7 +16,10 @@ namespace ScoutFs.Tape.Scsi;
 internal sealed unsafe partial class WindowsTransport : IScsiTransport
 {
     private const int PageBytes = 4096;
-    private const int BufferBytes = 256 << 10;
+    private const int BlockBytes = 256 << 10;
+
+    // A protected block ends with its checksum.
+    private const int BufferBytes = BlockBytes + PageBytes;
     private const byte MaxSenseBytes = 252;
     private const uint ReadWrite = 0xc0000000, ShareReadWrite = 3, OpenExisting = 3;
 
@@ -147,7 +150,7 @@ internal sealed unsafe partial class WindowsTransport : IScsiTransport
             : [];
     }
 
-    // If the adapter states no limit, a transfer that is too long fails by itself.
+    // If the adapter states no limit, blocks get no checksum, and a transfer that is too long fails by itself.
     private static int ReadTransferLimit(SafeFileHandle handle)
     {
         const uint QueryProperty = 0x2d1400;
@@ -155,11 +158,11 @@ internal sealed unsafe partial class WindowsTransport : IScsiTransport
         byte[] query = new byte[QueryBytes], adapter = new byte[DescriptorBytes];
         query[0] = AdapterProperty;
         if (!Kernel32.DeviceIoControl(handle, QueryProperty, query, adapter, out _))
-            return BufferBytes;
+            return BlockBytes;
         long limitBytes = Math.Min(
             BinaryPrimitives.ReadUInt32LittleEndian(adapter.AsSpan(MaxLengthAt)),
             BinaryPrimitives.ReadUInt32LittleEndian(adapter.AsSpan(MaxPagesAt)) * (long)PageBytes);
-        return limitBytes is > 0 and < BufferBytes ? (int)limitBytes : BufferBytes;
+        return limitBytes > 0 ? (int)Math.Min(limitBytes, BufferBytes) : BlockBytes;
     }
 
     private static string LastError() => Marshal.GetLastPInvokeErrorMessage().TrimEnd('.');

@@ -36,6 +36,7 @@ internal sealed class WriterCases(TapeAdministrator admin) : TapeHistory(admin)
            from operation in new[] { Operation.Write, Operation.Read }
            select Case($"14-writers/{fault}-{victim}/{operation}", one => one.StrikeAsync(fault, victim, operation)),
         Case("14-writers/borrowed-drive-fails", one => one.BreakBorrowedAsync()),
+        Case("14-writers/another-drive-reads-back", one => one.ReadBackElsewhereAsync()),
         Case("14-writers/unprotected-drive", one => one.LoseUnprotectedAsync()),
     ];
 
@@ -164,6 +165,30 @@ internal sealed class WriterCases(TapeAdministrator admin) : TapeHistory(admin)
         });
         _ = await ExpectAsync(0, "tape flush");
         _ = await ExpectAsync(1, "status", $"The drive {Room.Drives.First(one => one.Defect != 0).Path} has failed");
+        await EndAsync();
+    }
+
+    private async Task ReadBackElsewhereAsync()
+    {
+        await BeginAsync(Four);
+        Cache.Tape = Cache.Tape! with { MaxWriters = 1 };
+        _ = await QueueAsync();
+        var files = Admin.Volume.Files.Where(file => file.Online > 0).ToList();
+        var (hasWritten, writer, hasOtherRead) = (false, default(SimUnit), false);
+        Admin.Tapes.ChooseFault = call =>
+        {
+            hasWritten |= call.Task.IsWrite;
+            if (!hasWritten || call.Task.Operation != Operation.Read)
+                return ScsiFault.None;
+            hasOtherRead |= call.Unit != (writer ??= call.Unit);
+            return call.Unit == writer ? ScsiFault.Error : ScsiFault.None;
+        };
+        _ = await ExpectAsync(0, "tape flush");
+        Admin.Tapes.ChooseFault = _ => ScsiFault.None;
+        Require(hasOtherRead, "no other drive has read");
+        var members = Room.Cartridges.SelectMany(one => TapeFile.List(one, World.Site)).SelectMany(one => one.Members);
+        Require(
+            files.All(file => members.Count(member => member.Has(file.Content!)) == 1), "the data is written again");
         await EndAsync();
     }
 

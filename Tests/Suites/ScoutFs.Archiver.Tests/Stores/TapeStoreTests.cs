@@ -127,6 +127,22 @@ internal sealed class TapeStoreTests
             Does.Contain("No tape mover"));
     }
 
+    [TestCase(0, false)]
+    [TestCase(75, true)]
+    [TestCase(86_400, true)]
+    public async Task Health_OfAMoverThatHasNotAnnouncedAStop_NamesItsSilence(int seconds, bool isNamed)
+    {
+        var since = DateTimeOffset.UtcNow.AddSeconds(-seconds);
+        var status = new TapeStatus("mover", [], [], [], [], false) { Time = since };
+        await _cache.WriteAsync(TapeKeys.Status, status, TapeJson.Default.TapeStatus, default);
+
+        var problems = (await _store.ReadMediaHealthAsync(default))!.Problems.Select(problem => problem.Message);
+        Assert.That(problems, Has.Exactly(isNamed ? 1 : 0).Contains("The tape mover on mover has not reported"));
+
+        await _cache.WriteAsync(TapeKeys.Status, status.AsStopped(), TapeJson.Default.TapeStatus, default);
+        Assert.That((await _store.ReadMediaHealthAsync(default))!.Problems, Is.Empty);
+    }
+
     [TestCase("../etc/passwd")]
     [TestCase("/etc/passwd")]
     [TestCase("volumes/.. /x")]
