@@ -148,8 +148,7 @@ internal sealed class VolumeEpoch
     /// <exception cref="StoreException">A clone has taken the number.</exception>
     public async Task ClaimAsync(CancellationToken cancellationToken)
     {
-        await RequireCurrentAsync(cancellationToken);
-        if (!await _claims.TryAddAsync(cancellationToken))
+        if (await InspectMarkersAsync(cancellationToken) is null || !await _claims.TryAddAsync(cancellationToken))
             throw Diverged();
 
         // A read-only snapshot fails before this, and so does not stop the cleaning of its original.
@@ -209,9 +208,9 @@ internal sealed class VolumeEpoch
             return;
 
         // A new marker would hide a rollback of the store.
-        if (await FindStoreRollbackAsync(cancellationToken) is not null)
+        var (lostSeq, seqs) = await InspectStoreAsync(cancellationToken);
+        if (lostSeq is not null)
             throw new StoreException($"The archive {_store.Name} was rolled back.");
-        var seqs = await ListReachedAsync(cancellationToken);
         await ClaimAsync(cancellationToken);
         var mark = new EpochMarker(_life, committedSeq);
         await _store.WriteDurablyAsync(
@@ -224,18 +223,8 @@ internal sealed class VolumeEpoch
 
     /// <summary>Finds out whether the store has lost what was written to it, as by a restore from a backup.</summary>
     /// <returns>The seq of the volume's marker if the store has no record of it; otherwise null.</returns>
-    public async Task<ulong?> FindStoreRollbackAsync(CancellationToken cancellationToken)
-    {
-        // Read the volume first, because a marker is announced in the store before it is set on the volume.
-        var mark = await _volume.FindMarkAsync(cancellationToken);
-        if (mark.Life != _life || mark.Seq == 0
-            || (await ListReachedAsync(cancellationToken)).Any(seq => seq >= mark.Seq))
-            return null;
-        string? text = await _store.ReadTextAsync(ArchiveKeys.Announced(Number), cancellationToken);
-        return ulong.TryParse(text, CultureInfo.InvariantCulture, out ulong announced) && announced >= mark.Seq
-            ? null
-            : mark.Seq;
-    }
+    public async Task<ulong?> FindStoreRollbackAsync(CancellationToken cancellationToken) =>
+        (await InspectStoreAsync(cancellationToken)).LostSeq;
 
     /// <summary>Records the seq of the volume's marker in the store.</summary>
     public async Task ConfirmAsync(ulong seq, CancellationToken cancellationToken)
@@ -247,8 +236,29 @@ internal sealed class VolumeEpoch
     private Task<List<ulong>> ListReachedAsync(CancellationToken cancellationToken) =>
         _store.ListNumbersAsync<ulong>(ArchiveKeys.Reached(Number), cancellationToken);
 
+    // The result of FindStoreRollbackAsync, and the seqs that the store has.
+    private async Task<(ulong? LostSeq, List<ulong> Seqs)> InspectStoreAsync(CancellationToken cancellationToken)
+    {
+        // Read the volume first, because a marker is announced in the store before it is set on the volume.
+        var mark = await _volume.FindMarkAsync(cancellationToken);
+        var seqs = await ListReachedAsync(cancellationToken);
+        if (mark.Life != _life || mark.Seq == 0 || seqs.Exists(seq => seq >= mark.Seq))
+            return (null, seqs);
+        string? text = await _store.ReadTextAsync(ArchiveKeys.Announced(Number), cancellationToken);
+        bool isAnnounced = ulong.TryParse(text, CultureInfo.InvariantCulture, out ulong last) && last >= mark.Seq;
+        return (isAnnounced ? null : mark.Seq, seqs);
+    }
+
     // The store's greatest seq and the volume's marker; null: the number is not this volume's.
     private async Task<(ulong Reached, EpochMarker Mark)?> InspectAsync(CancellationToken cancellationToken)
+    {
+        var (markers, isTaken) = (InspectMarkersAsync(cancellationToken), _claims.IsTakenAsync(cancellationToken));
+        await Task.WhenAll(markers, isTaken);
+        return await isTaken ? null : await markers;
+    }
+
+    // The same, apart from the claims.
+    private async Task<(ulong Reached, EpochMarker Mark)?> InspectMarkersAsync(CancellationToken cancellationToken)
     {
         // Read the store first, because other movers write the volume first.
         var seqs = await ListReachedAsync(cancellationToken);
@@ -257,7 +267,6 @@ internal sealed class VolumeEpoch
         return mark.Life > _life || (seqs.Count > 0 && mark.IsBefore(stored))
             || (mark.Life == _life && await _volume.IsInheritedAsync(mark, cancellationToken))
             || await JudgeDisksAsync(cancellationToken) == DiskVerdict.Copy
-            || await _claims.IsTakenAsync(cancellationToken)
                 ? null
                 : (stored.Seq, mark);
     }

@@ -403,14 +403,15 @@ internal sealed class Mover : IDisposable
         // Anything that the previous mount had not committed is lost, including tags.
         _positions.Lose();
         await WriteVolumeRecordAsync(cancellationToken);
-        await MaintenanceTimes.NoteBeganAsync(_store, life.Number, _time, cancellationToken);
         (_group.MountId, _group.IsBrief) = (_volume.MountId, _isOnce);
         _group.Exclude = $"[{string.Join(", ", _settings.Archive.Exclude.Order(StringComparer.Ordinal))}]"
             + (_settings.ServesGateway ? " with the key versitygw" : "");
         _group.KeepDays = ArchiveRetention.DaysStatedBy(_settings.Clean);
         _group.Policies = _settings.Release.ToDigest();
         _group.HasRules = (await _volume.GetPolicyAsync(isFresh: true, cancellationToken)).Rules.Count > 0;
-        await _group.BeatAsync(_positions, cancellationToken);
+        await Task.WhenAll(
+            MaintenanceTimes.NoteBeganAsync(_store, life.Number, _time, cancellationToken),
+            _group.BeatAsync(_positions, cancellationToken));
         _relief.OnStoreAnswered();
         _shares = _group.Shares;
         _large = new LargeFileQueue(_positions) { IsWritten = _relief.IsWritten };

@@ -46,9 +46,10 @@ internal sealed class CatalogueRepair(
     /// <returns>Whether the catalogue is complete now.</returns>
     public async Task<bool> RunAsync(bool readsParts, CancellationToken cancellationToken)
     {
-        var gaps = await CatalogueProof.FindGapsAsync(store, fsid, cancellationToken);
-        bool isNoted = (await DamageLedger.ListAsync(
-            store, fsid, cancellationToken)).ContainsKey(DamageLedger.Catalogue);
+        var finding = CatalogueProof.FindGapsAsync(store, fsid, cancellationToken);
+        var listing = DamageLedger.ListAsync(store, fsid, cancellationToken);
+        await Task.WhenAll(finding, listing);
+        var (gaps, isNoted) = (await finding, (await listing).ContainsKey(DamageLedger.Catalogue));
         if (readsParts || gaps.Count > 0 || isNoted)
             gaps = await ReadGapsAsync(cancellationToken);
 
@@ -70,7 +71,8 @@ internal sealed class CatalogueRepair(
 
         RepairedCount += gaps.Count;
         await CatalogueProof.UpdateReceiptsAsync(store, fsid, cancellationToken);
-        await store.Set.Damage.ClearAsync(fsid, DamageLedger.Catalogue, cancellationToken);
+        if (isNoted || gaps.Count > 0)
+            await store.Set.Damage.ClearAsync(fsid, DamageLedger.Catalogue, cancellationToken);
         return true;
     }
 
