@@ -51,18 +51,30 @@ internal static class HistoryCommand
             string top = string.Concat(names.Select(name => "/" + name));
             var rules = (await volume.GetNamesAsync(end)).Local;
             var omitted = new ConcurrentQueue<string>();
+            long unknownCount = 0;
             var entries = JournalObjects
                 .ReadAsync(session.Stores, volume.Fsid, session.Time.GetUtcNow() - age, omitted.Enqueue, end)
                 .Select(entry => entry with { Path = RecordText.Decode(entry.Path) })
-                .Where(entry => (parse.GetValue(kind) ?? entry.Event) == entry.Event
-                    && (top.Length == 0 || rules.StartsWith(entry.Path + "/", top + "/")));
+                .Where(entry => (parse.GetValue(kind) ?? entry.Event) == entry.Event && IsBelowTop(entry));
             int depth = Math.Max((await volume.GetPolicyAsync(isFresh: false, end)).FolderDepth, names.Count + 1);
             await (parse.GetValue(by) is { } key ? SumAsync(entries, key, depth, isJson) : ListAsync(entries, isJson));
             if (session.Settings.JournalKeep is var keep && keep < age)
                 await Console.Error.WriteLineAsync($"The journal keeps only {keep.Days} days (journal.keepDays).");
+            if (unknownCount > 0)
+            {
+                await Console.Error.WriteLineAsync(
+                    $"{unknownCount} entries have no path, and may belong here. \"history\" without FILE lists them.");
+            }
+
             foreach (string message in omitted)
                 await MarkedErrors.WriteAsync(NameText.Escape(message));
             return omitted.IsEmpty ? ExitCodes.Success : ExitCodes.Failed;
+
+            bool IsBelowTop(JournalEntry entry)
+            {
+                unknownCount += top.Length > 0 && entry is { Path: "", Event: not "command" } ? 1 : 0;
+                return top.Length == 0 || rules.StartsWith(entry.Path + "/", top + "/");
+            }
         });
     }
 

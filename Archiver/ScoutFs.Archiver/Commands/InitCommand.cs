@@ -196,6 +196,17 @@ internal static class InitCommand
                 + "data until \"scoutfs-archiver verify\" finds no fault on any volume of the archive."));
         }
 
+        var rules = volume is null ? [] : (await volume.GetPolicyAsync(isFresh: true, cancellationToken)).Rules;
+        foreach (var rule in rules)
+        {
+            foreach (string name in (rule.PlacedIn ?? []).Except(settings.Stores.Select(store => store.Name)))
+            {
+                await Console.Error.WriteLineAsync(NameText.Escape(
+                    $"The rule {rule.Name} names the store \"{name}\", which the archive does not have, so its files "
+                    + "are not released. Set it again with \"scoutfs-archiver policy set\"."));
+            }
+        }
+
         foreach (string fault in setup.Unavailable)
             await Console.Error.WriteLineAsync(NameText.Escape($"{fault} It was not set up."));
         if (OperatingSystem.IsWindows())

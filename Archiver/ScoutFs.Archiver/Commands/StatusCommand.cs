@@ -13,6 +13,7 @@ using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Sharing;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
 
@@ -38,9 +39,7 @@ internal static class StatusCommand
     private static async Task<int> RunAsync(ArchiverSession session, bool isJson, CancellationToken cancellationToken)
     {
         await session.WarnOfPathsAsync(cancellationToken);
-        var epoch = await session.ReadEpochAsync(cancellationToken);
-        var status = await new StatusReader(session.Volume, session.Store, session.Time)
-            .ReadAsync(epoch, session.Settings.Release, cancellationToken);
+        var status = await ReadAsync(session, cancellationToken);
         var problems = status.ListProblems(session.Settings).ToList();
         if (isJson)
         {
@@ -55,6 +54,23 @@ internal static class StatusCommand
         return problems.Count == 0 ? ExitCodes.Success : ExitCodes.Failed;
     }
 
+    private static async Task<ArchiveStatus> ReadAsync(ArchiverSession session, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var epoch = await session.ReadEpochAsync(cancellationToken);
+            return await new StatusReader(session.Volume, session.Store, session.Time)
+                .ReadAsync(epoch, session.Settings.Release, cancellationToken);
+        }
+        catch (StoreException exception) when (session.Stores.All.Count > 1)
+        {
+            var others = (await StoreHealth.ReadAsync(session.Stores, null, session.Time, cancellationToken)).Skip(1)
+                .Select(store => store.FindProblem(TimeSpan.MaxValue)?.Message
+                    ?? $"The store \"{store.Name}\" is available for recalls.");
+            throw new StoreException(string.Join(' ', others.Prepend(exception.Message)), inner: exception);
+        }
+    }
+
     private static IEnumerable<string> ListLines(ArchiverSession session, ArchiveStatus status, List<Problem> problems)
     {
         string more = status.OpenChanges == ArchiveStatus.MaxCounted ? " or more" : "";
@@ -62,7 +78,7 @@ internal static class StatusCommand
         yield return $"Archive  {session.Store.Name}";
         foreach (var store in status.Stores.Where(_ => status.Stores.Count > 1))
         {
-            string state = store.Fault is not null ? "unavailable"
+            string state = store.Fault is not null ? (store.IsOnlyRead ? "only read" : "unavailable")
                 : store.PendingParts > 0 ? $"{store.PendingParts} catalogue parts behind"
                 : "up to date";
             yield return $"Store    {store.Name} ({store.Location}): {state}";

@@ -78,6 +78,12 @@ internal sealed class HealthMonitor(
         catch (Exception exception) when (exception is StoreException or IOException or UnauthorizedAccessException)
         {
             Fail(StoreHealth.Unavailable(store.Set.First.Label.Name, exception.Message));
+            var others = (await StoreHealth.ReadAsync(store.Set, null, time, cancellationToken)).Skip(1)
+                .Select(other => other.FindProblem(TimeSpan.MaxValue)).OfType<Problem>();
+            _last = _last with
+            {
+                Found = [.. _last.Found.Where(old => old.Code != StoreHealth.UnavailableCode), .. others],
+            };
         }
     }
 

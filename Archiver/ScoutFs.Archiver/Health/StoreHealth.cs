@@ -17,6 +17,12 @@ namespace ScoutFs.Archiver.Health;
 /// <param name="Fault">Why it cannot be used; null: it can.</param>
 internal sealed record StoreHealth(string Name, string Location, string? Fault)
 {
+    /// <summary>The code of the problem of a store that cannot be used.</summary>
+    public const string UnavailableCode = "store-unavailable";
+
+    /// <summary>The fault is only that its label contradicts the configuration, so it can still be read.</summary>
+    public bool IsOnlyRead { get; init; }
+
     /// <summary>Catalogue parts, each a batch of changes, that replication has yet to copy there.</summary>
     public int PendingParts { get; init; }
 
@@ -38,6 +44,8 @@ internal sealed record StoreHealth(string Name, string Location, string? Fault)
     /// <summary>What an administrator must attend to; null: nothing.</summary>
     public Problem? FindProblem(TimeSpan overdueAfter) => this switch
     {
+        { Fault: not null, IsOnlyRead: true } =>
+            new(UnavailableCode, $"The store \"{Name}\" is only read: {Fault}", Name),
         { Fault: not null } => Unavailable(Name, Fault),
         { IsFull: true } => new(
             "store-full", $"The store \"{Name}\" is full. Add space, and run \"scoutfs-archiver clean\".", Name),
@@ -50,7 +58,7 @@ internal sealed record StoreHealth(string Name, string Location, string? Fault)
 
     /// <summary>The problem of a store that cannot be used.</summary>
     public static Problem Unavailable(string name, string fault) =>
-        new("store-unavailable", $"The store \"{name}\" is unavailable: {fault}", name);
+        new(UnavailableCode, $"The store \"{name}\" is unavailable: {fault}", name);
 
     /// <summary>Checks all stores.</summary>
     /// <param name="stores">The stores.</param>
@@ -66,7 +74,7 @@ internal sealed record StoreHealth(string Name, string Location, string? Fault)
             var health = new StoreHealth(
                 store.Label.Name, store.Name, await (store.IsFirst ? first : store.CheckAsync(cancellationToken)));
             if (health.Fault is not null || fsid is null || await first is not null)
-                return health;
+                return health with { IsOnlyRead = health.Fault is not null && store.IsReadable };
             try
             {
                 var assessment = await store.AssessStoreAsync(cancellationToken);

@@ -43,6 +43,8 @@ internal sealed class BulkRecall(ContentsRecall recall)
     public async Task RecallObjectAsync(
         IEnumerable<InodeDescription> files, ulong length, Action<RecallOutcome> done, CancellationToken end)
     {
+        foreach (var file in files)
+            recall.Stores.Journal.Locate(file);
         var isWhole = files.Select(file => (file.Inode, Copy: OfflineCopy.Of(file)))
             .OrderBy(file => file.Copy?.Offset)
             .ToLookup(file => file.Copy is { IsMember: true } copy

@@ -82,6 +82,7 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
                     return recalled;
                 if (OfflineCopy.Of(found) is not { } copy)
                     return null;
+                Stores.Journal.Locate(found);
                 twin = found.Released is { } noted && noted != copy && noted.Version == copy.Version ? noted : null;
                 copy = usesTwin ? twin ?? copy : copy;
                 var missing = await ListMissingAsync(inode, offset, length, cancellationToken);
@@ -122,6 +123,7 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
         if (await volume.DescribeAsync([ino], cancellationToken) is not [{ Inode: { OfflineBlocks: > 0 } inode } found]
             || OfflineCopy.Of(found) is not { } copy)
             return;
+        Stores.Journal.Locate(found);
         var windows = pieces.Select(piece => piece * ContentsPiece.MaxBytes).TakeWhile(offset => offset < inode.Size)
             .Select(offset => new List<FileExtent> { new(offset, ContentsPiece.MaxBytes, true) });
         await MoveAsync(inode, copy, windows, isOptional: true, staged, cancellationToken);

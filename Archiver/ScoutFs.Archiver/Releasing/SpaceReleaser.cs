@@ -465,6 +465,8 @@ internal sealed class SpaceReleaser(
 
         if (releases.Count > 0 && await IsRefusedAsync(cancellationToken))
             return (examined, 0, 0);
+        foreach (var file in latest.Where(file => releases.ContainsKey(file.Inode.Ino)))
+            contents.Store.Set.Journal.Locate(file);
         foreach (var (ino, exception) in await gate.ReleaseAsync(releases.Values, cancellationToken))
         {
             _ = releases.Remove(ino);

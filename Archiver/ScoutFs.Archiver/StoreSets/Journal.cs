@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Threading;
+using System.Threading.Channels;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Primitives;
@@ -23,11 +24,16 @@ internal sealed class Journal(StoreSet set)
     private const int EarlyFlushCount = MaxPending / 5;
 
     private static readonly TimeSpan Delay = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan LocatePause = TimeSpan.FromMilliseconds(50);
 
     private readonly Signal _changed = new();
+    private readonly Channel<InodeDescription> _unlocated = Channel.CreateBounded<InodeDescription>(MaxPending);
 
     // It guards itself.
     private readonly Dictionary<Key, (long Time, long Bytes)> _pending = [];
+
+    // Guarded by _pending. Work that has begun before the last batch may be noted after it.
+    private (Dictionary<ulong, string> Latest, Dictionary<ulong, string> Earlier) _paths = ([], []);
 
     // A batch whose write has failed keeps its key, so that it counts once if it has arrived all the same.
     private (string Key, byte[] Bytes)? _unwritten;
@@ -50,6 +56,13 @@ internal sealed class Journal(StoreSet set)
         }
     }
 
+    /// <summary>Has the path of a file looked up now, because it may be deleted before its event is written.</summary>
+    public void Locate(InodeDescription file)
+    {
+        if (Keep > TimeSpan.Zero)
+            _ = _unlocated.Writer.TryWrite(file);
+    }
+
     /// <summary>Notes an event of a file.</summary>
     public void Note(JournalEvent kind, ulong ino, ulong bytes, Actor? actor = null)
     {
@@ -63,20 +76,9 @@ internal sealed class Journal(StoreSet set)
         Add(new Key(JournalEvent.Command, Actor, 0, text), (set.Time.GetUtcNow().ToUnixTimeSeconds(), 0));
 
     /// <summary>Writes what is noted until it is canceled. Not concurrently with <see cref="FlushAsync"/>.</summary>
-    public async Task RunAsync(IArchiveVolume volume, Action<string> warn, CancellationToken cancellationToken)
-    {
-        while (true)
-        {
-            var changed = _changed.Next;
-            if (Count == 0 && _unwritten is null)
-                await changed.WaitAsync(cancellationToken);
-            changed = _changed.Next;
-            if (Count < EarlyFlushCount || _unwritten is not null)
-                await Signal.WaitAsync(changed, Delay, set.Time, cancellationToken);
-            if (await FlushAsync(volume, cancellationToken) is { } fault)
-                warn($"{fault} Retrying.");
-        }
-    }
+    public Task RunAsync(IArchiveVolume volume, Action<string> warn, CancellationToken cancellationToken) =>
+        Concurrency.RaceAsync(
+            [end => LocateAlwaysAsync(volume, end), end => FlushAlwaysAsync(volume, warn, end)], cancellationToken);
 
     /// <summary>Writes what is noted, into the first store that takes it.</summary>
     /// <returns>Why that has failed; null if it has not.</returns>
@@ -91,6 +93,47 @@ internal sealed class Journal(StoreSet set)
             },
             exception => exception is StoreException or VolumeCallException or IOException);
         return failure is null ? null : $"The journal was not written: {failure.Message}";
+    }
+
+    private async Task FlushAlwaysAsync(IArchiveVolume volume, Action<string> warn, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var changed = _changed.Next;
+            if (Count == 0 && _unwritten is null)
+                await changed.WaitAsync(cancellationToken);
+            changed = _changed.Next;
+            if (Count < EarlyFlushCount || _unwritten is not null)
+                await Signal.WaitAsync(changed, Delay, set.Time, cancellationToken);
+            if (await FlushAsync(volume, cancellationToken) is { } fault)
+                warn($"{fault} Retrying.");
+        }
+    }
+
+    private async Task LocateAlwaysAsync(IArchiveVolume volume, CancellationToken cancellationToken)
+    {
+        while (await _unlocated.Reader.WaitToReadAsync(cancellationToken))
+        {
+            await LocateAsync(volume, cancellationToken);
+            await Task.Delay(LocatePause, set.Time, cancellationToken);
+        }
+    }
+
+    private async Task LocateAsync(IArchiveVolume volume, CancellationToken cancellationToken)
+    {
+        var files = new List<InodeDescription>();
+        while (files.Count < MaxPending && _unlocated.Reader.TryRead(out var file))
+            files.Add(file);
+        var above = await Attempt.OrDefaultAsync(
+            () => Ancestors.FindAsync(volume, files, cancellationToken), exception => exception is VolumeCallException);
+        lock (_pending)
+        {
+            foreach (var file in files.TakeWhile(_ => _paths.Latest.Count < MaxPending))
+            {
+                if (above?.PathsOf(file).FirstOrDefault() is { } path)
+                    _paths.Latest[file.Inode.Ino] = path;
+            }
+        }
     }
 
     private void Add(Key key, (long Time, long Bytes) value)
@@ -109,14 +152,21 @@ internal sealed class Journal(StoreSet set)
 
     private async Task<(string Key, byte[] Bytes)> TakeAsync(IArchiveVolume volume, CancellationToken cancellationToken)
     {
+        await LocateAsync(volume, cancellationToken);
         List<Key> keys;
+        Dictionary<ulong, string> located;
         lock (_pending)
+        {
             keys = [.. _pending.Keys];
+            located = _paths.Latest.UnionBy(_paths.Earlier, path => path.Key).ToDictionary();
+            _paths = ([], _paths.Latest);
+        }
+
         ulong fsid = volume.Fsid;
 
         // Without the volume, the amounts are still worth keeping.
         var paths = await Attempt.OrDefaultAsync(
-            () => Ancestors.FindPathsAsync(volume, keys.Select(key => key.Ino), cancellationToken),
+            () => Ancestors.FindPathsAsync(volume, keys.Select(key => key.Ino).Except(located.Keys), cancellationToken),
             exception => exception is VolumeCallException);
         var users = keys.Select(key => key.Actor.User).Distinct().ToDictionary(user => user, Accounts.NameOf);
         var entries = new List<JournalEntry>(keys.Count);
@@ -131,7 +181,7 @@ internal sealed class Journal(StoreSet set)
                 set.Process.Host,
                 users[key.Actor.User],
                 NameText.Readable(key.Actor.Program),
-                RecordText.Encode(paths?.GetValueOrDefault(key.Ino) ?? ""),
+                RecordText.Encode(located.GetValueOrDefault(key.Ino) ?? paths?.GetValueOrDefault(key.Ino) ?? ""),
                 sum.Bytes,
                 NameText.Readable(key.Text)));
         }

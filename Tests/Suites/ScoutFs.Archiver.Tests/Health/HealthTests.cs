@@ -72,6 +72,22 @@ internal sealed class HealthTests
     }
 
     [Test]
+    public async Task Monitor_WhileTheFirstStoreIsDown_StillReportsTheOthers()
+    {
+        var site = await SimulatedSite.BeginAsync("ab", hasContainers: true);
+        var monitor = new HealthMonitor(site.Volume, site.Contents.Store, _settings, site.Time);
+        var working = site.Disks['b'].CallsLeft;
+
+        (site.Disks['a'].CallsLeft, site.Disks['b'].CallsLeft) = (0, 0);
+        await monitor.CheckAsync(None);
+        Assert.That(monitor.Problems.Select(problem => problem.Subject), Is.EqualTo(["a", "b"]));
+
+        site.Disks['b'].CallsLeft = working;
+        await monitor.CheckAsync(None);
+        Assert.That(monitor.Problems.Select(problem => problem.Subject), Is.EqualTo(["a"]));
+    }
+
+    [Test]
     public async Task Loss_FoundByVerify_StandsUntilACompleteVerifyFindsNone()
     {
         _ = await _site.ReleaseAsync();

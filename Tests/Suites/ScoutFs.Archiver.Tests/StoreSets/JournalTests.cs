@@ -57,6 +57,24 @@ internal sealed class JournalTests
     }
 
     [Test]
+    public async Task Recall_OfAFileThatIsDeletedBeforeTheBatch_NamesIt([Values] bool isBulk)
+    {
+        _ = await _site.ReleaseAsync();
+        var recall = new ContentsRecall(_site.Volume, new ContentsArchive(_site.Volume, _stores.First, readsBack: true));
+        var files = await _site.Volume.DescribeAsync([10, 11], None);
+        await (isBulk
+            ? new BulkRecall(recall).RecallManyAsync(files, 1, _ => { }, None)
+            : recall.RecallAsync(10, 0, long.MaxValue, None));
+
+        _site.Volume.Delete(10);
+
+        Assert.That(await _stores.Journal.FlushAsync(_site.Volume, None), Is.Null);
+        Assert.That(
+            (await ReadAsync()).Where(entry => entry.Event == "recall").Select(entry => entry.Path),
+            Has.One.EqualTo("/file10"));
+    }
+
+    [Test]
     public async Task Batch_WhileStoresFail_IsKeptAndCountsOnce([Range(0, 5)] int callsOfFirst)
     {
         var working = _site.Disks['a'].CallsLeft;
