@@ -143,8 +143,7 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
             return true;
         }
 
-        if (bundle.Members.Count > 0)
-            await Cache.WriteIndexAsync(bundle, end);
+        await Cache.WriteIndexAsync(bundle, end);
         bool isTrusted = _vouched.HasVerified(file) && !header.Checkpoint && !cartridge.HadReadError;
         var good = new List<BundleMember>();
         foreach (var member in bundle.Members)

@@ -194,9 +194,11 @@ internal sealed partial class TapeCache
     public async Task<bool> ExistsAsync(BundleEntry entry, CancellationToken end) =>
         await IsCachedAsync(entry, end) || await LocateAsync(entry, end) is not null;
 
-    /// <summary>Keeps a copy of a bundle's index.</summary>
-    public Task WriteIndexAsync(Bundle bundle, CancellationToken end) =>
-        WriteAsync($"{TapeKeys.IndexesOf(bundle.Header.Label)}{bundle.Header.File}", bundle.Index, end);
+    /// <summary>Keeps a copy of a bundle's index. An empty one is from a file that ends within it, and tells nothing.
+    /// </summary>
+    public Task WriteIndexAsync(Bundle bundle, CancellationToken end) => bundle.Members.Count == 0
+        ? Task.CompletedTask
+        : WriteAsync($"{TapeKeys.IndexesOf(bundle.Header.Label)}{bundle.Header.File}", bundle.Index, end);
 
     /// <summary>Reads that copy, without the unversioned objects and with unreliable checksums; null if there is none.
     /// </summary>

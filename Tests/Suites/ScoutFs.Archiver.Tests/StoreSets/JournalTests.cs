@@ -60,7 +60,8 @@ internal sealed class JournalTests
     public async Task Recall_OfAFileThatIsDeletedBeforeTheBatch_NamesIt([Values] bool isBulk)
     {
         _ = await _site.ReleaseAsync();
-        var recall = new ContentsRecall(_site.Volume, new ContentsArchive(_site.Volume, _stores.First, readsBack: true));
+        var contents = new ContentsArchive(_site.Volume, _stores.First, readsBack: true);
+        var recall = new ContentsRecall(_site.Volume, contents);
         var files = await _site.Volume.DescribeAsync([10, 11], None);
         await (isBulk
             ? new BulkRecall(recall).RecallManyAsync(files, 1, _ => { }, None)
