@@ -23,13 +23,13 @@ internal sealed class ArchiverCommand(ArchiverHost host, string name, string des
         "pin", "unpin", "restore", "clean", "retention", "adopt", "retire", "rebuild", "upgrade", "add-key",
         "remove-key", "usage", "policy set", "policy remove", "quota set", "quota remove", "tape label", "tape reuse",
         "tape forget", "tape import", "tape export", "tape close", "tape reopen", "tape repack", "tape disable",
-        "tape enable", "tape takeover", "tape upgrade", "tape recover",
+        "tape enable", "tape takeover", "tape upgrade", "tape recover", "tape scan", "tape cancel", "init",
     ];
 
     private (Func<ParseResult, bool> Applies, Func<ParseResult, CancellationToken, Task<int>> Run)? _request;
 
-    /// <summary>The option without which the command changes nothing; null: there is none.</summary>
-    public Option? ChangingOption { get; set; }
+    /// <summary>The options without any of which the command changes nothing; empty: there are none.</summary>
+    public IReadOnlyList<Option> ChangingOptions { get; set; } = [];
 
     private string Words =>
         Parents.FirstOrDefault() is { } group && group.Parents.Any() ? $"{group.Name} {Name}" : Name;
@@ -157,6 +157,6 @@ internal sealed class ArchiverCommand(ArchiverHost host, string name, string des
     private bool IsDry(ParseResult parse) =>
         Options.OfType<Option<bool>>().Any(flag => flag.Name == "--dry-run" && parse.GetValue(flag));
 
-    private bool IsChange(ParseResult parse) =>
-        Changes.Contains(Words) && !IsDry(parse) && (ChangingOption is null || parse.GetResult(ChangingOption) is { });
+    private bool IsChange(ParseResult parse) => Changes.Contains(Words) && !IsDry(parse)
+        && (ChangingOptions is [] || ChangingOptions.Any(option => parse.GetResult(option) is { Implicit: false }));
 }

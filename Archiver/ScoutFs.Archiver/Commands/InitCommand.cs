@@ -65,6 +65,7 @@ internal static class InitCommand
         var takeOver = command.AddFlag(
             "--take-over", "Archive a volume that belongs to another archive. Its offline files still need that one.");
         var config = command.AddConfig();
+        command.ChangingOptions = [replace, abandon, takeOver];
         return command.WithStores(async (stores, parse, end) =>
         {
             string file = Path.GetFullPath(parse.GetValue(config) ?? ArchiverConfiguration.DefaultFile);

@@ -30,7 +30,7 @@ internal static class RetentionCommand
         var days = command.AddValue<int?>(
             "--keep-days", "DAYS", "The new period. For a deleted file, it begins with the next cleaning.");
         var dryRun = command.AddFlag("--dry-run", "List what would expire, but change nothing.");
-        command.ChangingOption = days;
+        command.ChangingOptions = [days];
         days.Validators.Add(result =>
         {
             if (result.Tokens is [var token] && int.TryParse(token.Value, out int count)

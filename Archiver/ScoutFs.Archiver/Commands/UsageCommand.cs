@@ -36,7 +36,7 @@ internal static class UsageCommand
             "LEVELS",
             $"Count folders down to this level, 0 to {VolumePolicy.MaxDepth}; at first 2. The archivers then count "
             + "all files again.");
-        command.ChangingOption = depth;
+        command.ChangingOptions = [depth];
         _ = command.AddConfig();
         var json = command.AddFlag("--json", "Print one JSON document.");
         return command.WithSession(async (session, parse, end) =>

@@ -49,7 +49,7 @@ internal static class ReleasePolicies
 
     /// <summary>The policies and rules that apply to a file under one of its paths. The last has precedence.</summary>
     /// <remarks>A deeper directory decides, then its exact spelling, then more conditions, and then the rule that
-    /// keeps more.</remarks>
+    /// releases later.</remarks>
     public static IEnumerable<DirectoryPolicy> Matching(
         this IEnumerable<DirectoryPolicy> policies, string path, InodeState file, NameRules rules)
     {
@@ -60,10 +60,7 @@ internal static class ReleasePolicies
                    && policy.Patterns?.Any(pattern => rules.Matches(name, pattern)) != false
                    && !(file.Size <= policy.LargerThan || file.Size >= policy.SmallerThan)
                    && (policy.Owner ?? file.Uid) == file.Uid
-               orderby RankOf(policy, path),
-                   policy.IsCopied != false,
-                   policy.IsReleased == false,
-                   policy.ReleaseAfter ?? TimeSpan.MaxValue
+               orderby RankOf(policy, path), policy.IsReleased == false, policy.ReleaseAfter ?? TimeSpan.MaxValue
                select policy;
     }
 
@@ -84,8 +81,8 @@ internal static class ReleasePolicies
     public static DirectoryPolicy? FindExclusion(
         this IEnumerable<DirectoryPolicy> policies, IEnumerable<string> paths, InodeState file, NameRules rules)
     {
-        var deciding = policies.Where(policy => policy.IsCopied is not null);
-        var found = paths.Select(path => deciding.Matching(path, file, rules).LastOrDefault()).ToList();
+        var stating = policies.Where(policy => policy.IsCopied is not null);
+        var found = paths.Select(path => stating.Deciding(path, file, rules).MaxBy(policy => policy.IsCopied)).ToList();
         return found.TrueForAll(policy => policy?.IsCopied == false) ? found.FirstOrDefault() : null;
     }
 

@@ -55,6 +55,20 @@ internal sealed class ReleasePoliciesTests
     }
 
     [Test]
+    public void EqualRules_ThatDifferInTwoSettings_KeepMoreInEach([Values] bool isReversed)
+    {
+        DirectoryPolicy[] rules =
+        [
+            new("/p/") { IsCopied = false, IsReleased = false },
+            new("/p/") { IsCopied = true, IsReleased = true, ReleaseAfter = TimeSpan.FromHours(12) },
+        ];
+        var settings = Settings with { Policies = isReversed ? [rules[1], rules[0]] : rules };
+
+        Assert.That(settings.ForPaths(["/p/f"], File, NameRules.Exact).WhyKept, Is.Not.Null);
+        Assert.That(settings.Policies.FindExclusion(["/p/f"], File, NameRules.Exact), Is.Null);
+    }
+
+    [Test]
     public async Task ArchivedFiles_WhoseDirectoryIsMoved_FollowTheNewPolicy()
     {
         var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
