@@ -91,6 +91,9 @@ internal sealed class ChangeArchiver(
     /// <summary>Interlocked: the offline blocks of the files that a mover's instances are recalling.</summary>
     public StrongBox<long> ReservedBlocks { get; init; } = new();
 
+    /// <summary>A call of <see cref="RecordRootAsync"/>, beside which files are copied, but not recorded.</summary>
+    public Task EarlierRecords { get; set; } = Task.CompletedTask;
+
     /// <summary>Processes all changes in the given shards up to a seq.</summary>
     /// <returns>The number of changes processed.</returns>
     public async Task<int> ArchiveAsync(
@@ -523,6 +526,7 @@ internal sealed class ChangeArchiver(
         int count = settings.CountFor(store.Set.First.Latency, isReady[false].Select(file => file.Inode.Size));
         await UploadPipeline.RunAsync(
             isReady[false].ToAsyncEnumerable(), count, ArchiveOneAsync, allUploaded, cancellation);
+        await EarlierRecords.WaitAsync(cancellation);
         if (busy is not null && records.Count > 0)
             await busy.Mark(cancellation);
         await AddDirectoriesAsync(records, cancellation);

@@ -534,10 +534,19 @@ internal sealed class Mover : IDisposable
             }
 
             reached = await _life.ReachAsync(lastSeq, committedSeq, cancellationToken);
-            await archiver.RecordRootAsync(_life, _shares, cancellationToken);
         }
 
-        return (await archiver.ArchiveAsync(_life.Number, _positions, _shares, reached, cancellationToken), reached);
+        // The root takes many round trips, which need not delay the data.
+        var root = archiver.EarlierRecords = RecordRootAsync();
+        var archiving = archiver.ArchiveAsync(_life.Number, _positions, _shares, reached, cancellationToken);
+        await Task.WhenAll(root, archiving);
+        return (await archiving, reached);
+
+        async Task RecordRootAsync()
+        {
+            using var held = await _marking.HoldAsync(cancellationToken);
+            await archiver.RecordRootAsync(_life, _shares, cancellationToken);
+        }
     }
 
     // Until the mark is confirmed the rollback is found again, so an interruption loses nothing.

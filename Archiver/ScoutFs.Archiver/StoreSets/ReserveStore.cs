@@ -28,7 +28,7 @@ internal sealed class ReserveStore(
     private readonly Lock _lock = new();
 
     // Guarded by _lock.
-    private (Task Work, long Began)? _check;
+    private Check? _check;
 
     // Interlocked: how much may be written before the archive is measured again.
     private long _allowance;
@@ -41,18 +41,8 @@ internal sealed class ReserveStore(
         size.MaxBytes > 0 && await inner.IsReserveSpentAsync(cancellationToken);
 
     /// <summary>Creates or enlarges the reserve. It fails if there is none, and no space for one.</summary>
-    public Task RequireAsync(CancellationToken cancellationToken)
-    {
-        lock (_lock)
-        {
-            bool isDue = _check is not var (work, began) || (work.IsCompleted
-                && (work.IsFaulted || Volatile.Read(ref _allowance) < 0 || time.GetElapsedTime(began) > CheckInterval));
-            if (isDue && size.MaxBytes > 0)
-                _check = (Task.Run(
-                    () => KeepAsync(CancellationToken.None), CancellationToken.None), time.GetTimestamp());
-            return _check?.Work.WaitAsync(cancellationToken) ?? Task.CompletedTask;
-        }
-    }
+    public Task RequireAsync(CancellationToken cancellationToken) =>
+        BeginCheck()?.Work.WaitAsync(cancellationToken) ?? Task.CompletedTask;
 
     /// <inheritdoc/>
     public override IObjectWriter Create(string key, long expectedBytes)
@@ -83,7 +73,9 @@ internal sealed class ReserveStore(
     protected override async ValueTask WriteAsync(
         IObjectWriter writer, string key, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
     {
-        await RequireAsync(cancellationToken);
+        // Data need not wait while a reserve is enlarged. Its records do.
+        if (BeginCheck() is { Work.IsCompletedSuccessfully: false } check)
+            await await Task.WhenAny(check.Work, check.Found).WaitAsync(cancellationToken);
         await writer.WriteAsync(bytes, cancellationToken);
     }
 
@@ -99,9 +91,26 @@ internal sealed class ReserveStore(
         }
     }
 
-    private async Task KeepAsync(CancellationToken cancellationToken)
+    // Returns the current check; null if the store keeps no reserve.
+    private Check? BeginCheck()
+    {
+        lock (_lock)
+        {
+            bool isDue = _check is not var (work, _, began) || (work.IsCompleted
+                && (work.IsFaulted || Volatile.Read(ref _allowance) < 0 || time.GetElapsedTime(began) > CheckInterval));
+            if (!isDue || size.MaxBytes == 0)
+                return _check;
+            var found = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            var keeping = Task.Run(() => KeepAsync(found, CancellationToken.None), CancellationToken.None);
+            return _check = new Check(keeping, found.Task, time.GetTimestamp());
+        }
+    }
+
+    private async Task KeepAsync(TaskCompletionSource exists, CancellationToken cancellationToken)
     {
         long length = await inner.FindLengthAsync(Key, cancellationToken) ?? 0, used = 0;
+        if (length > 0)
+            exists.SetResult();
         if (length > 0 && Volatile.Read(ref _allowance) > 0)
             return;
         if (length < size.MaxBytes)
@@ -129,4 +138,7 @@ internal sealed class ReserveStore(
             throw;
         }
     }
+
+    // Found completes as soon as the work has found a reserve.
+    private sealed record Check(Task Work, Task Found, long Began);
 }
