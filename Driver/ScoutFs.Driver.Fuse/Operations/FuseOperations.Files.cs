@@ -320,7 +320,10 @@ internal sealed partial class FuseOperations
     {
         if (request.Header.Opcode == FuseOpcode.SyncFs)
         {
-            request.Reply(await _fs.SyncNamesAsync(request.Interrupted));
+            // It must not wait for a recall, because the caller may be the agent.
+            bool isComplete = await _deferred.TryDrainAllAsync();
+            var result = await _fs.SyncNamesAsync(request.Interrupted);
+            request.Reply(result == FsError.None && !isComplete ? FsError.WouldBlock : result);
             return;
         }
 

@@ -153,6 +153,18 @@ internal sealed class DeferredWriteback
         }
     }
 
+    /// <summary>As <see cref="TryDrainAsync"/>, for all files.</summary>
+    public async ValueTask<bool> TryDrainAllAsync()
+    {
+        ulong[] inos;
+        lock (_mutex)
+            inos = [.. _deferred.Keys];
+        bool isComplete = true;
+        foreach (ulong ino in inos)
+            isComplete &= await TryDrainAsync(ino);
+        return isComplete;
+    }
+
     /// <summary>Waits until the engine has accepted all deferred writes of a file, or blocks on a recall.</summary>
     /// <returns>True if all writes were accepted.</returns>
     public async ValueTask<bool> TryDrainAsync(ulong ino)

@@ -137,6 +137,19 @@ internal sealed class FuseWaitingTests : MountedFixture
     }
 
     [Test]
+    public async Task WriteBack_ThatWaits_FailsASyncOfTheMount()
+    {
+        const int Eagain = 11;
+        Assert.That(await WriteAsync(0, Random(4096, seed: 8), WriteBack), Is.Zero);
+        Assert.That((await AskAsync(FuseOpcode.SyncFs, FormatConstants.RootIno, 0UL)).Errno, Is.EqualTo(Eagain));
+
+        await StageAsync();
+
+        Assert.That((await AskAsync(FuseOpcode.SyncFs, FormatConstants.RootIno, 0UL)).Errno, Is.Zero);
+        Assert.That(_operations.Deferred.FileCount, Is.Zero);
+    }
+
+    [Test]
     public async Task WriteBack_WhileOlderOnesAreApplied_DoesNotOvertakeThem()
     {
         Assert.That(await WriteAsync(Block, Random(4096, seed: 7), WriteBack), Is.Zero);
