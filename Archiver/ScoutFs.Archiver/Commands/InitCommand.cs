@@ -219,7 +219,9 @@ internal static class InitCommand
         ulong usedBytes = volume is null ? 0 : (await volume.GetSpaceAsync(cancellationToken)).UsedBytes;
         foreach (string line in DownloadEstimate.Describe(settings, usedBytes))
             Console.WriteLine(line);
-        Console.WriteLine($"The configuration is {file}. Start archiving with \"scoutfs-archiver run\".");
+        Console.WriteLine($"The configuration is {file}. " + (OperatingSystem.IsWindows()
+            ? "To start archiving, name it in the volume's key \"archiver\" in scoutfs.json, and restart the service."
+            : "Start archiving with \"scoutfs-archiver run\"."));
         return setup.Unavailable.Count == 0 ? ExitCodes.Success : ExitCodes.Failed;
     }
 

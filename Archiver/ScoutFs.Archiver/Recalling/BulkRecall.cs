@@ -116,14 +116,10 @@ internal sealed class BulkRecall(ContentsRecall recall)
 
         async Task StageAsync()
         {
-            var failures = await recall.Volume.StageFilesAsync(stages, cancellation);
-            left.AddRange(failures.Keys);
-            foreach (var (inode, _) in stages.Where(file => !failures.ContainsKey(file.Inode.Ino)))
-            {
-                recall.OnStaged(inode.Ino, inode.Size);
+            var staged = await recall.StageMembersAsync(stages, cancellation);
+            left.AddRange(stages.Select(file => file.Inode.Ino).Except(staged.Select(inode => inode.Ino)));
+            foreach (var inode in staged)
                 done(new RecallOutcome(inode.Ino, inode.Size, null));
-            }
-
             (stages, bytes) = ([], 0);
         }
     }

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
@@ -43,21 +44,29 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
     /// <summary>The source of its buffers.</summary>
     public BufferPool Buffers { get; init; } = BufferPool.Shared;
 
-    /// <summary>The volume that it stages to.</summary>
-    public IArchiveVolume Volume => volume;
-
     /// <summary>The stores that it reads.</summary>
     public RecallSources Sources { get; private init; } = new(stores);
 
+    private bool IsReadahead { get; init; }
+
     private KeyedLock<(ulong Ino, ulong Window)> Windows { get; init; } = new();
+
+    // Interlocked: the calls of StageMembersAsync that have ended. A description from before one may be stale.
+    private StrongBox<long> BatchCount { get; init; } = new();
 
     // Each file gets one buffer even beyond the pool's limit, so the first files must leave some for the others.
     private int WindowLimit =>
         Math.Clamp(BufferPool.MaxBuffers / Math.Max(1, Volatile.Read(ref _recallCount)), 1, ParallelWindows);
 
     /// <summary>An instance that shares each download with this one, and requests no restore that has a fee.</summary>
-    public ContentsRecall ForReadahead() =>
-        new(volume, stores) { Windows = Windows, ActorOf = ActorOf, Sources = new(stores) { AvoidsFees = true } };
+    public ContentsRecall ForReadahead() => new(volume, stores)
+    {
+        IsReadahead = true,
+        Windows = Windows,
+        BatchCount = BatchCount,
+        ActorOf = ActorOf,
+        Sources = new(stores) { AvoidsFees = true },
+    };
 
     /// <summary>Recalls the offline blocks in a range of a file.</summary>
     /// <param name="ino">The file.</param>
@@ -77,6 +86,7 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
             _ = Interlocked.Increment(ref _recallCount);
             try
             {
+                long batchCount = Interlocked.Read(ref BatchCount.Value);
                 if (await volume.DescribeAsync([ino], cancellationToken)
                     is not [{ Inode: { OfflineBlocks: > 0 } inode } found])
                     return recalled;
@@ -88,7 +98,7 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
                 var missing = await ListMissingAsync(inode, offset, length, cancellationToken);
                 var windows = missing.SelectMany(CutAtWindows).GroupBy(part => WindowOf(part.Offset))
                     .Select(parts => parts.ToList());
-                await MoveAsync(inode, copy, windows, isOptional: false, bytes => recalled += bytes, cancellationToken);
+                await MoveAsync(inode, copy, windows, batchCount, bytes => recalled += bytes, cancellationToken);
                 return recalled;
             }
             catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Gone)
@@ -126,19 +136,50 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
         Stores.Journal.Locate(found);
         var windows = pieces.Select(piece => piece * ContentsPiece.MaxBytes).TakeWhile(offset => offset < inode.Size)
             .Select(offset => new List<FileExtent> { new(offset, ContentsPiece.MaxBytes, true) });
-        await MoveAsync(inode, copy, windows, isOptional: true, staged, cancellationToken);
+        await MoveAsync(inode, copy, windows, listedAt: null, staged, cancellationToken);
     }
 
-    /// <summary>Accounts for data that was staged.</summary>
-    public void OnStaged(ulong ino, ulong bytes)
+    /// <summary>Stages small files that were wholly offline, except those that another call has begun or finished.
+    /// </summary>
+    /// <returns>The files that it has staged.</returns>
+    public async Task<IReadOnlyList<InodeState>> StageMembersAsync(
+        IEnumerable<(InodeState Inode, ReadOnlyMemory<byte> Data)> files, CancellationToken cancellationToken)
     {
-        Stores.Journal.Note(JournalEvent.Recall, ino, bytes, ActorOf?.Invoke(ino));
-        Staged?.Invoke(bytes);
+        var locked = files.Select(file => (File: file, Held: Windows.TryEnter((file.Inode.Ino, 0))))
+            .Where(one => one.Held is not null).ToList();
+        try
+        {
+            var stages = locked.ConvertAll(one => one.File);
+
+            // Readers go on between the plan of a readahead and its download.
+            if (IsReadahead)
+            {
+                var now = await volume.PeekEachAsync(stages.ConvertAll(one => one.Inode.Ino), null, cancellationToken);
+                var offline = now.Where(file => file.Inode.OfflineBlocks > 0).Select(file => file.Inode.Ino);
+                stages = [.. stages.IntersectBy(offline, file => file.Inode.Ino)];
+            }
+
+            var failures = await volume.StageFilesAsync(stages, cancellationToken);
+            var staged = stages.Select(file => file.Inode).Where(inode => !failures.ContainsKey(inode.Ino)).ToList();
+            staged.ForEach(inode => OnStaged(inode.Ino, inode.Size));
+            return staged;
+        }
+        finally
+        {
+            _ = Interlocked.Increment(ref BatchCount.Value);
+            locked.ForEach(one => one.Held!.Value.Dispose());
+        }
     }
 
     /// <summary>Whether a file has neither online blocks nor holes.</summary>
     public static bool IsAllOffline(InodeState inode) =>
         inode.OnlineBlocks == 0 && inode.OfflineBlocks == RoundUp(inode.Size) / BlockBytes;
+
+    private void OnStaged(ulong ino, ulong bytes)
+    {
+        Stores.Journal.Note(JournalEvent.Recall, ino, bytes, ActorOf?.Invoke(ino));
+        Staged?.Invoke(bytes);
+    }
 
     private async Task<IReadOnlyList<FileExtent>> ListMissingAsync(
         InodeState inode, ulong offset, ulong length, CancellationToken cancellationToken)
@@ -169,15 +210,16 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
     }
 
     // Windows are downloaded in parallel and staged in order. A locked window waits only for lower ones, so overlapping
-    // calls cannot deadlock.
+    // calls cannot deadlock. They were listed at a value of BatchCount, or are optional and were not listed.
     private async Task MoveAsync(
         InodeState inode,
         CopyRecord copy,
         IEnumerable<List<FileExtent>> windows,
-        bool isOptional,
+        long? listedAt,
         Action<ulong> staged,
         CancellationToken cancellationToken)
     {
+        bool isOptional = listedAt is null;
         int capacity = (int)Math.Min(ContentsPiece.MaxBytes, RoundUp(Math.Max(inode.Size, copy.Size)));
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var running = new Queue<Task>();
@@ -193,7 +235,8 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
                     continue;
 
                 // Another call may have staged the window since it was listed.
-                bool isStale = held is null || isOptional || inode.Size > ContentsPiece.MaxBytes;
+                bool isStale = held is null || listedAt != Interlocked.Read(ref BatchCount.Value)
+                    || inode.Size > ContentsPiece.MaxBytes;
                 held ??= await Windows.EnterAsync(key, cancellationToken);
                 ulong end = Math.Min(wanted[^1].End, inode.Size);
                 var parts = isStale ? await ListOfflineAsync(inode, wanted[0].Offset, end, cancellationToken) : wanted;

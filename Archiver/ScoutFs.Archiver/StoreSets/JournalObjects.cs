@@ -23,6 +23,7 @@ internal static class JournalObjects
     private const string DayFormat = "yyyy-MM-dd";
     private const string Ending = ".jsonl.gz";
     private const int ParallelCount = 16;
+    private const int OverlapSeconds = 60;
 
     /// <summary>The key for a new batch.</summary>
     public static string NewKey(ulong fsid, DateTimeOffset now) =>
@@ -43,8 +44,8 @@ internal static class JournalObjects
         return bytes.ToArray();
     }
 
-    /// <summary>The entries of a volume since some time, from all stores, batch by batch in the order of writing.
-    /// </summary>
+    /// <summary>The entries of a volume since some time, from all stores, in the order of time. Only those that
+    /// waited for over a minute to be written can be late.</summary>
     /// <param name="stores">The stores.</param>
     /// <param name="fsid">The volume.</param>
     /// <param name="since">The time.</param>
@@ -72,12 +73,20 @@ internal static class JournalObjects
                 omit($"The journal in the store \"{store.Label.Name}\" cannot be read: {failure.Message}");
         }
 
+        List<JournalEntry> held = [];
         foreach (var some in batches.Chunk(ParallelCount))
         {
             var read = await Task.WhenAll(some.Select(batch => ReadBatchAsync(batch.Value, batch.Key, omit, end)));
-            foreach (var entry in read.SelectMany(all => all).Where(entry => entry.Time >= since.ToUnixTimeSeconds()))
+            var added = read.SelectMany(all => all).Where(entry => entry.Time >= since.ToUnixTimeSeconds());
+            held = [.. held.Concat(added).OrderBy(entry => entry.Time)];
+            int count = held.FindLastIndex(entry => entry.Time < held[^1].Time - OverlapSeconds) + 1;
+            foreach (var entry in held.Take(count))
                 yield return entry;
+            held.RemoveRange(0, count);
         }
+
+        foreach (var entry in held)
+            yield return entry;
     }
 
     /// <summary>Deletes the batches of a volume that have expired, in the stores that allow it.</summary>

@@ -110,7 +110,9 @@ internal sealed class StoreSet : IDisposable
             }
         }
 
-        throw faults[0];
+        throw faults is [var only] ? only : new StoreException(
+            $"No store is available, so nothing is recalled. {string.Join(' ', faults.Select(one => one.Message))}",
+            inner: faults[0]);
 
         async Task<StoreMark> ReadMarkAsync(StoreSettings settings)
         {

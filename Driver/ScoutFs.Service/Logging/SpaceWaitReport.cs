@@ -50,6 +50,7 @@ internal sealed class SpaceWaitReport
         SpaceOutlook.Releasing => "The archiver is copying and releasing files.",
         SpaceOutlook.AwaitsCopies => "The archiver can release files when replication or the tape has their copies.",
         SpaceOutlook.AwaitsStore => "A store fails, and the archiver is retrying.",
+        SpaceOutlook.Unresponsive => "The archiver is running, but does not respond.",
         _ => "The node is asking the archivers.",
     };
 

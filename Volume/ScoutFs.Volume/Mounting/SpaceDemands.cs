@@ -18,6 +18,7 @@ public readonly record struct SpaceDemand(ulong Id, ulong Ino, ulong Bytes);
 public sealed class SpaceDemands(TimeProvider time)
 {
     private static readonly TimeSpan DemandLifetime = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(20);
 
     // An agent that is connected but silent may only be stalled, as on a host that swaps.
     private static readonly TimeSpan AnswerLifetime = TimeSpan.FromMinutes(2);
@@ -78,6 +79,8 @@ public sealed class SpaceDemands(TimeProvider time)
             _demands[ino] = (new(id, ino, bytes), time.GetTimestamp());
             if (!isKnown)
                 Interlocked.Exchange(ref _next, null)?.SetResult();
+            if (time.GetElapsedTime(_answer.At) > ResponseTimeout)
+                return SpaceOutlook.Unresponsive;
             return _answer.Outlook >= SpaceOutlook.NothingReleasable && id > _answer.LastId
                 ? SpaceOutlook.Releasing
                 : _answer.Outlook;

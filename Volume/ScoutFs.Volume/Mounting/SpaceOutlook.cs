@@ -21,4 +21,8 @@ public enum SpaceOutlook : byte
 
     /// <summary>Final: a store has been failing for too long.</summary>
     StoreUnavailable = 5,
+
+    /// <summary>The mount answers for an agent that is connected but silent. A node that does not know this value
+    /// takes it for a final one.</summary>
+    Unresponsive = 6,
 }

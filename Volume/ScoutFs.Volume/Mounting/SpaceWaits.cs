@@ -151,7 +151,7 @@ public sealed class SpaceWaits
     }
 
     private static bool IsHopeful(SpaceOutlook outlook) =>
-        outlook is > SpaceOutlook.None and < SpaceOutlook.NothingReleasable;
+        outlook is (> SpaceOutlook.None and < SpaceOutlook.NothingReleasable) or SpaceOutlook.Unresponsive;
 
     private void OnAnswer(ulong ino, SpaceOutlook outlook)
     {

@@ -76,6 +76,35 @@ internal sealed class JournalTests
     }
 
     [Test]
+    public async Task Readahead_OfAMemberThatItsReaderHasRecalled_DoesNotCountItAgain()
+    {
+        _ = await _site.ReleaseAsync();
+        var counter = _stores.Journal.Recalled = _site.Report.BytesRecalled;
+        var contents = new ContentsArchive(_site.Volume, _stores.First, readsBack: true);
+        var recall = new ContentsRecall(_site.Volume, contents);
+        var planned = await _site.Volume.DescribeAsync([10, 11, 12], None);
+
+        _ = await recall.RecallAsync(10, 0, long.MaxValue, None);
+        await new BulkRecall(recall.ForReadahead()).RecallManyAsync(planned, 1, _ => { }, None);
+
+        Assert.That(counter.Value, Is.EqualTo(15_000));
+    }
+
+    [Test]
+    public async Task Entries_OfOverlappingBatches_AreListedInTheOrderOfTime()
+    {
+        var other = new Journal(_stores) { Keep = _stores.Journal.Keep };
+        _stores.Journal.Note(JournalEvent.Recall, 10, 1);
+        _site.Time.Advance(TimeSpan.FromSeconds(5));
+        other.Note(JournalEvent.Release, 10, 2);
+        _ = await other.FlushAsync(_site.Volume, None);
+        _site.Time.Advance(TimeSpan.FromSeconds(10));
+        _ = await _stores.Journal.FlushAsync(_site.Volume, None);
+
+        Assert.That((await ReadAsync()).Select(entry => entry.Bytes), Is.EqualTo([1, 2]));
+    }
+
+    [Test]
     public async Task Batch_WhileStoresFail_IsKeptAndCountsOnce([Range(0, 5)] int callsOfFirst)
     {
         var working = _site.Disks['a'].CallsLeft;

@@ -85,7 +85,9 @@ internal sealed class SpaceWaitTests
         var writing = site.WriteAsync(None);
         site.Outlooks[2] = SpaceOutlook.None;
 
-        await site.SleepAsync(seconds);
+        await site.SleepAsync(30);
+        Assert.That(site.Writer.SpaceWaits.List().Single().Outlook, Is.EqualTo(SpaceOutlook.Unresponsive));
+        await site.SleepAsync(seconds - 30);
         Assert.That((await site.Nodes[2].Node.Fs.TruncateAsync(site.Filler, 0, None)).Error, Is.EqualTo(FsError.None));
 
         Assert.That((await writing).Error, Is.EqualTo(expected));
