@@ -140,7 +140,12 @@ async function stopNode(session) {
   await session.inspect("overview-hanging");
   await session.page.goto(`${session.root}nodes`);
   await session.inspect("nodes-hanging");
-  process.kill(node.process_id, "SIGKILL");
+  try {
+    process.kill(node.process_id, "SIGKILL");
+  } catch (error) {
+    // On a busy host, the leader has fenced it by now.
+    assert.equal(error.code, "ESRCH");
+  }
   await eventually("the node is back", () => nodes().filter(one => one.state === "mounted").length === 3);
 }
 
