@@ -321,7 +321,7 @@ internal sealed partial class FuseOperations
         if (request.Header.Opcode == FuseOpcode.SyncFs)
         {
             // It must not wait for a recall, because the caller may be the agent.
-            bool isComplete = await _deferred.TryDrainAllAsync();
+            bool isComplete = await _deferred.TryDrainAllAsync(request.Interrupted);
             var result = await _fs.SyncNamesAsync(request.Interrupted);
             request.Reply(result == FsError.None && !isComplete ? FsError.WouldBlock : result);
             return;

@@ -154,20 +154,20 @@ internal sealed class DeferredWriteback
     }
 
     /// <summary>As <see cref="TryDrainAsync"/>, for all files.</summary>
-    public async ValueTask<bool> TryDrainAllAsync()
+    public async ValueTask<bool> TryDrainAllAsync(CancellationToken cancellationToken)
     {
         ulong[] inos;
         lock (_mutex)
             inos = [.. _deferred.Keys];
         bool isComplete = true;
         foreach (ulong ino in inos)
-            isComplete &= await TryDrainAsync(ino);
+            isComplete &= await TryDrainAsync(ino, cancellationToken);
         return isComplete;
     }
 
     /// <summary>Waits until the engine has accepted all deferred writes of a file, or blocks on a recall.</summary>
     /// <returns>True if all writes were accepted.</returns>
-    public async ValueTask<bool> TryDrainAsync(ulong ino)
+    public async ValueTask<bool> TryDrainAsync(ulong ino, CancellationToken cancellationToken = default)
     {
         while (true)
         {
@@ -179,9 +179,9 @@ internal sealed class DeferredWriteback
                 ended = file.Ended.Task;
             }
 
-            if (_fs.FindWaiting(ino, blocksWriters: false) != 0)
+            if (cancellationToken.IsCancellationRequested || _fs.FindWaiting(ino, blocksWriters: false) != 0)
                 return false;
-            _ = await Task.WhenAny(ended, Task.Delay(1));
+            _ = await Task.WhenAny(ended, Task.Delay(1, CancellationToken.None));
         }
     }
 
