@@ -6,7 +6,7 @@ namespace ScoutFs.PowerShell.Tapes;
 /// <summary>Update-ScoutFsTapeCache.</summary>
 [Cmdlet(VerbsData.Update, "ScoutFsTapeCache", SupportsShouldProcess = true)]
 [OutputType(typeof(TapeResult))]
-[System.ComponentModel.Description("Lets an older cache keep an index. Archivers without indexes then refuse it.")]
+[System.ComponentModel.Description("Lets an older cache keep an index. Older archivers then refuse it.")]
 [Example("Update-ScoutFsTapeCache", "After the upgrade of all nodes")]
 public sealed class UpdateTapeCacheCommand : TapeCmdlet
 {

@@ -70,7 +70,7 @@ internal static class TapeCommands
             "Confirms that unresponsive movers have stopped, so that their drives can be used.",
             ArgumentArity.ZeroOrMore,
             ("--force", "Also remove a reservation that is not this store's, which aborts its holder.")),
-        CreateJob(host, "upgrade", "Lets an older cache keep an index. Archivers without indexes then refuse it.", null),
+        CreateJob(host, "upgrade", "Lets an older cache keep an index. Older archivers then refuse it.", null),
         CreateJob(host, "scan", "Reads the indexes of cartridges into the cache.", ArgumentArity.ZeroOrMore),
         CreateJob(
             host,

@@ -11415,7 +11415,7 @@
       <command:noun>ScoutFsTapeCache</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Lets an older cache keep an index. Archivers without indexes then refuse it.</maml:para>
+      <maml:para>Lets an older cache keep an index. Older archivers then refuse it.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
