@@ -39,10 +39,10 @@ internal sealed class SampleTests
             Assert.That((await reading).AsSpan().SequenceEqual(contents), "The recalled file differs");
             Assert.That(await agent.StandardOutput.ReadLineAsync(cancellationToken), Does.StartWith($"{ino}."));
 
-            // A copy that is lost.
+            // A copy that is lost. It goes first, because the agent may still have a waiter of the first read.
             var version = (await volume.GetFileAsync(ino, cancellationToken)).Version;
-            await volume.ReleaseAsync(version, cancellationToken);
             File.Delete(Path.Combine(_archive.FullName, version.ToString()));
+            await volume.ReleaseAsync(version, cancellationToken);
             Assert.That(() => File.ReadAllBytes(path), Throws.InstanceOf<IOException>());
         }
         finally
