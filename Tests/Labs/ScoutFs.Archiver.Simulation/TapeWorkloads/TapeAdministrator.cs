@@ -250,8 +250,11 @@ internal sealed partial class TapeAdministrator(World world)
                 _ = await RunAsync("tape takeover", store);
             foreach (var advice in Advice.Matches(output).DistinctBy(match => match.Value))
             {
-                if (BringAny(store, [advice.Groups[2].Value]))
-                    _ = await RunAsync(advice.Groups[1].Value, store);
+                string barcode = advice.Groups[2].Value;
+                if (BringAny(store, [barcode])
+                    && Prints(await RunAsync(advice.Groups[1].Value, store), $"should be {barcode}, but is blank")
+                    && Prints(failed, "tape forget"))
+                    _ = await RunAsync($"tape forget {barcode}", store);
             }
 
             string? refusal = failed.Job.Output.FindLast(
