@@ -20,6 +20,16 @@ internal sealed class DriveQueue(IEnumerable<DriveBay> bays, FailureEvidence evi
     private readonly List<Waiter> _waiting = [];
     private readonly Dictionary<DriveBay, Waiter> _granted = [];
 
+    /// <summary>The number of drives.</summary>
+    public int Count
+    {
+        get
+        {
+            lock (_lock)
+                return _bays.Count;
+        }
+    }
+
     /// <summary>Whether a task waits.</summary>
     public bool HasWaiter(bool countsRecalls)
     {

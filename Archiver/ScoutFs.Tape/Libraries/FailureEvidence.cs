@@ -11,7 +11,7 @@ namespace ScoutFs.Tape.Libraries;
 /// another drive, and the cartridge when the drive then works with another cartridge.</remarks>
 internal sealed class FailureEvidence(TimeProvider time)
 {
-    // A cartridge that two drives cannot read at so many places is damaged. Further opinions would cost a mount each.
+    // A cartridge that no drive can read at so many places is damaged. Further opinions would cost a mount each.
     private const int MaxConfirmed = 3;
     private const int MaxUnwritten = 3;
 
@@ -23,6 +23,7 @@ internal sealed class FailureEvidence(TimeProvider time)
     private readonly List<Failure> _failures = [];
     private readonly List<(string Barcode, string Reason)> _unwritable = [];
     private readonly Dictionary<string, Damage> _damage = [];
+    private readonly HashSet<(DriveBay, TurnKind)> _working = [];
 
     /// <summary>When a cartridge last failed, in one drive or in any; null: not recently.</summary>
     public long? FindFailure(string barcode, DriveBay? bay = null)
@@ -35,7 +36,8 @@ internal sealed class FailureEvidence(TimeProvider time)
     }
 
     /// <summary>Notes that a cartridge has failed in a drive.</summary>
-    public void NoteFailure(DriveBay bay, DriveRequest request, TapeException cause)
+    /// <returns>Whether that speaks against the cartridge, because the drive's last such work has succeeded.</returns>
+    public bool NoteFailure(DriveBay bay, DriveRequest request, TapeException cause)
     {
         lock (_lock)
         {
@@ -48,6 +50,7 @@ internal sealed class FailureEvidence(TimeProvider time)
                     one => one is { Kind: TurnKind.Write, Cause.Fault: TapeFault.Medium } && one.Bay == bay)
                 == MaxUnwritten)
                 bay.NoteFailure($"It has failed to write to {MaxUnwritten} cartridges in a row: {cause.Message}");
+            return _working.Remove((bay, request.Kind));
         }
     }
 
@@ -57,6 +60,7 @@ internal sealed class FailureEvidence(TimeProvider time)
         bay.Health = bay.Health.WithSuccess(request.Barcode);
         lock (_lock)
         {
+            _ = _working.Add((bay, request.Kind));
             foreach (var failure in _failures.Where(one => one.Kind == request.Kind).ToList())
             {
                 if (failure.Barcode == request.Barcode && request.Tried.Contains(failure.Bay))
@@ -87,22 +91,34 @@ internal sealed class FailureEvidence(TimeProvider time)
         }
     }
 
-    /// <summary>Notes that a drive cannot read some place.</summary>
-    /// <returns>Whether another drive should try before the data counts as lost.</returns>
-    public bool NoteUnreadable(DriveBay bay, string barcode, int file, long offset)
+    /// <summary>Notes that a drive cannot read some place. That counts only when no other drive is left to try.
+    /// </summary>
+    /// <param name="bay">The drive.</param>
+    /// <param name="barcode">The cartridge.</param>
+    /// <param name="place">The file and the offset.</param>
+    /// <param name="hasWitness">Whether a drive is left besides some.</param>
+    /// <returns>The drives that have failed there, if another should try; otherwise null.</returns>
+    public DriveBay[]? NoteUnreadable(
+        DriveBay bay, string barcode, (int, long) place, Func<DriveBay[], bool> hasWitness)
     {
+        Damage? damage;
+        DriveBay[] finders;
         lock (_lock)
         {
-            if (!_damage.TryGetValue(barcode, out var damage) || time.GetElapsedTime(damage.At) > Lifetime)
+            if (!_damage.TryGetValue(barcode, out damage) || time.GetElapsedTime(damage.At) > Lifetime)
                 _damage[barcode] = damage = new Damage();
             damage.At = time.GetTimestamp();
-            if (damage.Confirmed.Count >= MaxConfirmed)
-                return false;
-            if (damage.Finders.TryAdd((file, offset), bay) || damage.Finders[(file, offset)] == bay)
-                return !damage.Confirmed.Contains((file, offset));
-            _ = damage.Confirmed.Add((file, offset));
-            return false;
+            if (damage.Confirmed.Count >= MaxConfirmed || damage.Confirmed.Contains(place))
+                return null;
+            finders = damage.Finders[place] = [.. damage.Finders.GetValueOrDefault(place, []).Union([bay])];
         }
+
+        // The queue takes its lock first.
+        if (hasWitness(finders))
+            return finders;
+        lock (_lock)
+            _ = finders.Length > 1 && damage.Confirmed.Add(place);
+        return null;
     }
 
     // A robot's error may well have passed, so it only makes the pair less preferred.
@@ -123,8 +139,8 @@ internal sealed class FailureEvidence(TimeProvider time)
     {
         public long At { get; set; }
 
-        // The first drive that could not read each place.
-        public Dictionary<(int, long), DriveBay> Finders { get; } = [];
+        // The drives that could not read each place.
+        public Dictionary<(int, long), DriveBay[]> Finders { get; } = [];
 
         public HashSet<(int, long)> Confirmed { get; } = [];
     }

@@ -12,8 +12,6 @@ namespace ScoutFs.Tape.Libraries;
 internal sealed class TurnRunner(
     Turn turn, DriveQueue queue, FailureEvidence evidence, Robot? robot, LibraryAccess access)
 {
-    private const int MaxMounts = 16;
-
     // The places for which each drive has asked for a second opinion, and the last drive that has.
     private readonly HashSet<(DriveBay, int, long)> _asked = [];
     private DriveBay? _asker;
@@ -21,14 +19,17 @@ internal sealed class TurnRunner(
     // The drives whose failure speaks against the cartridge or the robot.
     private readonly HashSet<DriveBay> _witnesses = [];
 
-    // The attempt has met data that it could not read, and has ended for a second opinion, or gone on.
-    private bool _wantsOpinion;
+    // The attempt has met data that it could not read. It has ended for another opinion, with the drives that have
+    // failed there, or has gone on.
     private bool _hasMetDamage;
+    private DriveBay[]? _finders;
 
     /// <summary>Called for each cartridge that the changer loads.</summary>
     public Action? Mounted { get; init; }
 
     private string Barcode => turn.Barcode;
+
+    private int MaxMounts => 8 + (4 * queue.Count);
 
     /// <summary>Returns when the work has succeeded, and otherwise throws its last failure.</summary>
     public async Task RunAsync(DriveBay? only, CancellationToken end)
@@ -72,13 +73,14 @@ internal sealed class TurnRunner(
     // Null: no other drive is to try.
     private DriveRequest? FindNext(DriveRequest request, DriveBay bay, TapeException failure)
     {
-        if (_wantsOpinion)
-            return request with { Tried = [_asker = bay] };
+        if (_finders is not null)
+        {
+            _asker = bay;
+            return request with { Tried = _finders };
+        }
 
-        // Two drives are enough to tell whether the cartridge or the robot is at fault, unless they are known to fail.
+        // Two witnesses are enough to tell whether the cartridge or the robot is at fault.
         bool isOfPair = failure.Fault is TapeFault.Medium or TapeFault.Library;
-        if (isOfPair && (failure.Fault == TapeFault.Library || bay.Health.Fault is null))
-            _ = _witnesses.Add(bay);
         var next = request with { Tried = [.. request.Tried, bay] };
         if (isOfPair && _witnesses.Count > 0
             ? _witnesses.Count == 1 && queue.HasWitness(next)
@@ -98,13 +100,13 @@ internal sealed class TurnRunner(
             return;
         var stuck = new TapeException(
             failure?.Fault ?? TapeFault.Library, $"{Barcode} is stuck in the drive {bay.Name}. {failure?.Message}");
-        evidence.NoteFailure(bay, request with { Kind = TurnKind.Other }, stuck);
+        _ = evidence.NoteFailure(bay, request with { Kind = TurnKind.Other }, stuck);
         throw stuck;
     }
 
     private async Task<TapeException?> AttemptAsync(DriveBay bay, DriveRequest request, CancellationToken end)
     {
-        (_wantsOpinion, _hasMetDamage) = (false, false);
+        (_finders, _hasMetDamage) = (null, false);
         var lent = robot?.Identifies(bay) == true ? turn.Lend?.Invoke(bay.Name, !bay.IsUnreachable) : null;
         TapeException? failure;
         try
@@ -126,8 +128,9 @@ internal sealed class TurnRunner(
             return null;
         }
 
-        if (failure.MayBeOfDrive)
-            evidence.NoteFailure(bay, request, failure);
+        bool hasWorked = failure.MayBeOfDrive && evidence.NoteFailure(bay, request, failure);
+        if (failure.Fault == TapeFault.Library || (failure.Fault == TapeFault.Medium && hasWorked && _finders is null))
+            _ = _witnesses.Add(bay);
 
         // The next attempt can then use another drive. A cartridge that the work refuses may be that of another store,
         // which cannot take it out of this drive.
@@ -179,10 +182,11 @@ internal sealed class TurnRunner(
 
         void OnUnreadable(int file, long offset)
         {
-            _wantsOpinion = robot is not null && evidence.NoteUnreadable(bay, Barcode, file, offset)
-                && queue.HasWitness(request with { Tried = [bay] }) && _asked.Add((bay, file, offset));
+            _finders = robot is null ? null : evidence.NoteUnreadable(
+                bay, Barcode, (file, offset), failed => queue.HasWitness(request with { Tried = failed }));
+            _finders = _finders is not null && _asked.Add((bay, file, offset)) ? _finders : null;
             _hasMetDamage = true;
-            if (_wantsOpinion)
+            if (_finders is not null)
             {
                 throw new TapeException(
                     TapeFault.Medium,

@@ -11,13 +11,18 @@ namespace ScoutFs.Archiver.Simulation.TapeWorkloads;
 /// <summary>An error counts against the part that has caused it, and the other parts keep working.</summary>
 internal sealed class DefectCases(TapeAdministrator admin) : TapeHistory(admin)
 {
+    private static readonly string[] Lines = ["tape flush", "recall ~", $"tape verify {First}", $"tape repack {First}"];
+
     private SimDrive Loaded => Room.Find(Room[First])!.Drive!;
 
     public static IEnumerable<TapeCase> List() =>
     [
         .. from defect in Enum.GetValues<Defect>()[1..]
-           from line in new[] { "tape flush", "recall ~", $"tape verify {First}", $"tape repack {First}" }
+           from line in Lines
            select Case($"13-drive/{defect}/{line}", one => one.BreakAsync(defect, line)),
+        .. from defect in Enum.GetValues<Defect>()[1..]
+           from line in Lines
+           select Case($"13-drives/{defect}/{line}", one => one.BreakAllButOneAsync(defect, line)),
         Case("13-drive/recovery", one => one.RecoverAsync()),
         Case("13-drive/stuck-cartridge", one => one.LeaveStuckAsync()),
         Case("13-drive/only-drive-reads-nothing", one => one.ClogOnlyDriveAsync()),
@@ -60,6 +65,19 @@ internal sealed class DefectCases(TapeAdministrator admin) : TapeHistory(admin)
         bool isHarmless = defect == Defect.TooOld || (defect == Defect.WritesNothing && line != "tape flush");
         if (!isHarmless)
             _ = await ExpectAsync(1, "status", $"The drive {broken.Path} has failed");
+        await EndAsync();
+    }
+
+    // Drives that share a defect agree with each other, which proves nothing about the cartridge.
+    private async Task BreakAllButOneAsync(Defect defect, string line)
+    {
+        await BeginAsync(new() { DriveCount = 8 });
+        foreach (var drive in Room.Drives.Except([Room.Drives.Last(one => one != Loaded)]))
+            drive.Defect = defect;
+        if (line == "tape flush")
+            _ = await QueueAsync();
+        _ = await ExpectAsync(0, line);
+        await RequireUnblamedAsync();
         await EndAsync();
     }
 
