@@ -6,6 +6,7 @@ using System.Text.Json.Nodes;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Sessions;
@@ -98,7 +99,9 @@ internal static class ExplainCommand
         }
 
         var described = await session.Volume.DescribeAsync([ino], cancellationToken);
-        string? loss = described is [var file] ? await FindLossAsync(contents, file, cancellationToken) : null;
+        string? loss = described is [var file]
+            ? await new CopySearch(contents).FindLossAsync(file, cancellationToken)
+            : null;
         add("archive", loss is null ? $"{Describe(plan.Step)}: {plan.Reason}" : $"incomplete: {loss}");
         var kept = await KeptFiles.FindAsync(session.Volume, described, cancellationToken);
 
@@ -116,34 +119,6 @@ internal static class ExplainCommand
             ? when + (policy.KeepFirst == 0 ? "" : $", except for its first {policy.KeepFirst} bytes")
             : $"no: {held}");
         return true;
-    }
-
-    /// <summary>Says why the stores lack data that the file's xattrs promise; null: they do not, as far as is known.
-    /// </summary>
-    internal static async Task<string?> FindLossAsync(
-        ContentsArchive contents, InodeDescription file, CancellationToken cancellationToken)
-    {
-        bool isOffline = file.Inode.OfflineBlocks > 0;
-        if (file.IsDamaged)
-            return null;
-        if ((isOffline ? OfflineCopy.Of(file) : DataComparer.CurrentCopyOf(file)) is not { } copy)
-        {
-            return isOffline && file.Tag?.Copy is not null
-                ? "It is offline, and its copy is of an earlier version. Restore that, or use \"scoutfs stage\"."
-                : null;
-        }
-
-        foreach (var store in contents.Store.Set.All)
-        {
-            // The line of a store that fails says why.
-            if (await Attempt.OrDefaultAsync(
-                () => contents.ForStore(store).IsThereAsync(copy, cancellationToken), cause => cause is StoreException))
-                return null;
-        }
-
-        return isOffline
-            ? "No available store has its copy, so its offline data cannot be recalled."
-            : "No available store has its copy. \"scoutfs-archiver archive\" copies it again.";
     }
 
     // In the order of their precedence. For a directory: those that can apply to any file below it.

@@ -10,6 +10,7 @@ using System.Text.Json.Nodes;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Deleting;
+using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Replication;
@@ -171,6 +172,11 @@ internal static class InitCommand
         {
             using var set = await host.OpenStoresAsync(settings, cancellationToken);
             await RecordRetentionAsync(volume, set.First, settings.Clean, isNewFile, cancellationToken);
+            var conflicts = volume is null
+                ? []
+                : await PolicyCheck.ListConflictsAsync(volume, set, settings.Release, cancellationToken);
+            foreach (var conflict in conflicts)
+                await Console.Error.WriteLineAsync(NameText.Escape(conflict.Message));
         }
 
         // A new archive marks its volume now, so that a second one is refused before it is created.
@@ -195,17 +201,6 @@ internal static class InitCommand
             Console.WriteLine(NameText.Escape(
                 $"The {which} \"{name}\" is no longer part of the archive. Restart all archivers, and keep its "
                 + "data until \"scoutfs-archiver verify\" finds no fault on any volume of the archive."));
-        }
-
-        var rules = volume is null ? [] : (await volume.GetPolicyAsync(isFresh: true, cancellationToken)).Rules;
-        foreach (var rule in rules)
-        {
-            foreach (string name in (rule.PlacedIn ?? []).Except(settings.Stores.Select(store => store.Name)))
-            {
-                await Console.Error.WriteLineAsync(NameText.Escape(
-                    $"The rule {rule.Name} names the store \"{name}\", which the archive does not have, so its files "
-                    + "are not released. Set it again with \"scoutfs-archiver policy set\"."));
-            }
         }
 
         foreach (string fault in setup.Unavailable)

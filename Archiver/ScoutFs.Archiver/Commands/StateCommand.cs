@@ -29,7 +29,11 @@ internal static class StateCommand
         return command.WithSession((session, parse, end) =>
         {
             var output = OutputOf(parse);
-            var status = new FileStatus(session.Volume, new ExcludedPaths(session.Settings.Archive.Exclude), null);
+            var status = new FileStatus(
+                session.Volume,
+                new ExcludedPaths(session.Settings.Archive.Exclude),
+                new CopySearch(FileOperations.ContentsOf(session)),
+                catalogue: null);
             var walk = new TreeWalk(session.Volume, status, output.Add);
             return output.RunAsync(() => walk.RunAsync(parse.GetRequiredValue(paths), end));
         });

@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Platform.Text;
 
@@ -14,9 +15,10 @@ namespace ScoutFs.Archiver.Explorer;
 /// <summary><c>state</c>, and "Archive status and versions": describes each file in its result.</summary>
 /// <param name="volume">The volume.</param>
 /// <param name="excluded">What is not archived.</param>
+/// <param name="copies">Confirms that a file is archived.</param>
 /// <param name="catalogue">Has the versions; null: they are not listed.</param>
-internal sealed class FileStatus(IArchiveVolume volume, ExcludedPaths excluded, CatalogueScan? catalogue)
-    : IFileOperation
+internal sealed class FileStatus(
+    IArchiveVolume volume, ExcludedPaths excluded, CopySearch copies, CatalogueScan? catalogue) : IFileOperation
 {
     /// <inheritdoc/>
     public async Task RunAsync(
@@ -24,20 +26,26 @@ internal sealed class FileStatus(IArchiveVolume volume, ExcludedPaths excluded, 
     {
         var files = inodes.Where(file => file.Inode.IsFile).ToList();
         var kept = await KeptFiles.FindAsync(volume, files, cancellationToken);
-        foreach (var file in files)
+        string?[] losses = new string?[files.Count];
+        await Parallel.ForEachAsync(
+            files.Index(),
+            Concurrency.Of(CopySearch.ParallelCount, cancellationToken),
+            async (file, end) => losses[file.Index] = await copies.FindLossAsync(file.Item, end));
+        foreach (var (file, loss) in files.Zip(losses))
         {
             var inode = file.Inode;
             string place = inode.OfflineBlocks == 0 ? "Online" : inode.OnlineBlocks == 0 ? "Offline" : "Partly offline";
             var plan = await excluded.PlanAsync(volume, file, cancellationToken);
             string pin = kept.ContainsKey(inode.Ino) ? ", always kept online" : "";
-            string text = $"{place}{pin}, {ByteText.Of((long)inode.Size)}. {plan.Reason}";
+            string text = $"{place}{pin}, {ByteText.Of((long)inode.Size)}. {loss ?? plan.Reason}";
             if (catalogue is not null)
                 text += await ListVersionsAsync(catalogue, inode.Ino, cancellationToken);
             var state = new ArchiveState(
                 inode.OfflineBlocks == 0 ? "online" : inode.OnlineBlocks == 0 ? "offline" : "partial",
                 file.IsDamaged ? file.IsPinned : kept.ContainsKey(inode.Ino),
-                plan.Step == FileStep.Record);
-            finish(inode.Ino, new FileResult(FileOutcome.Unchanged, text) { State = state });
+                plan.Step == FileStep.Record && loss is null);
+            var outcome = loss is null ? FileOutcome.Unchanged : FileOutcome.Failed;
+            finish(inode.Ino, new FileResult(outcome, text) { State = state });
         }
     }
 

@@ -48,6 +48,7 @@ internal sealed class SessionTarget(ArchiverSession session) : IVerbTarget
             _ => new FileStatus(
                 Volume,
                 new ExcludedPaths(session.Settings.Archive.Exclude),
+                new CopySearch(FileOperations.ContentsOf(session)),
                 request.ListsVersions
                     ? (await HistorySearch.OpenAsync(session, from: null, cancellationToken)).Catalogue
                     : null),

@@ -22,15 +22,7 @@ internal static class PolicyCheck
     {
         var policy = await volume.GetPolicyAsync(isFresh: true, cancellationToken);
         List<Problem> problems = policy.Fault is null ? [] : [new("rule-unknown", policy.Fault)];
-        var names = (await volume.GetNamesAsync(cancellationToken)).Shared;
-        problems.AddRange(
-            from rule in policy.Rules
-            let conflict = FindConflict(rule, stores, release, names)
-            where conflict is not null
-            select new Problem(
-                "rule-conflict",
-                $"The files of the rule {rule.Name} are not released. {conflict} Set the rule again.",
-                rule.Name!));
+        problems.AddRange(await ListConflictsAsync(volume, stores, release, cancellationToken));
         foreach (var rule in policy.Rules.Concat(release.Policies.Where(one => one.IsReleased == false)))
         {
             if (await HasFolderAsync(volume, rule.Path, cancellationToken))
@@ -44,6 +36,20 @@ internal static class PolicyCheck
         }
 
         return problems;
+    }
+
+    /// <summary>The problems of the rules whose stores do not fit the archive or the configuration.</summary>
+    public static async Task<IEnumerable<Problem>> ListConflictsAsync(
+        IArchiveVolume volume, StoreSet stores, ReleaseSettings release, CancellationToken cancellationToken)
+    {
+        var names = (await volume.GetNamesAsync(cancellationToken)).Shared;
+        return from rule in (await volume.GetPolicyAsync(isFresh: false, cancellationToken)).Rules
+               let conflict = FindConflict(rule, stores, release, names)
+               where conflict is not null
+               select new Problem(
+                   "rule-conflict",
+                   $"The files of the rule {rule.Name} are not released. {conflict} Set the rule again.",
+                   rule.Name!);
     }
 
     /// <summary>The name of a rule that has lost its folder, so that its files may have the stores of another rule.

@@ -8,14 +8,15 @@ using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Sessions;
 
 /// <summary>The work of <c>versions</c>. As an operation, it lists only the versions of the given inodes: the right to
 /// read a file proves none to other files that had its name.</summary>
-internal sealed class VersionListing(IArchiveVolume volume, HistorySearch search, HashSet<string> abandoned)
-    : IFileOperation
+internal sealed class VersionListing(
+    IArchiveVolume volume, HistorySearch search, HashSet<string> abandoned, CopySearch? copies) : IFileOperation
 {
     private const string Deleted = "deleted";
 
@@ -29,7 +30,12 @@ internal sealed class VersionListing(IArchiveVolume volume, HistorySearch search
         await session.CombineStoresAsync(cancellationToken);
         var search = await HistorySearch.OpenAsync(session, from, cancellationToken, user);
         var abandoned = await AbandonedCopies.ListAsync(session.Store, search.Catalogue.Number, cancellationToken);
-        return new VersionListing(session.Volume, search, abandoned);
+
+        // A request for each version is justified only while copies are known to be missing.
+        var damage = await DamageLedger.ListAsync(session.Store, search.Catalogue.Number, cancellationToken);
+        bool lacksCopies = damage.ContainsKey(DamageLedger.LostFiles) || damage.ContainsKey(DamageLedger.BadCopies);
+        return new VersionListing(
+            session.Volume, search, abandoned, lacksCopies ? new(FileOperations.ContentsOf(session)) : null);
     }
 
     /// <summary>Reports each version of some paths as a result, and then why the list may be incomplete.</summary>
@@ -81,7 +87,7 @@ internal sealed class VersionListing(IArchiveVolume volume, HistorySearch search
                 exception => exception is VolumeCallException { Fault: VolumeFault.Refused }) ?? "unknown";
             var file = new NamedFile(path, version.Record.Ino, IsOperand: false);
             if (!onlyDeleted || state == Deleted)
-                output.Add(file, 0, FileResult.Unchanged with { Versions = [RowOf(version, state)] });
+                output.Add(file, 0, FileResult.Unchanged with { Versions = [await RowOfAsync(version, state, end)] });
         }
     }
 
@@ -94,11 +100,14 @@ internal sealed class VersionListing(IArchiveVolume volume, HistorySearch search
         await using var snapshot = await search.Catalogue.OpenAsync(cancellationToken);
         await foreach (var records in search.Catalogue.ReadAsync(snapshot, KeyRanges.Of(files.Keys), cancellationToken))
         {
-            // A checksum would confirm a guess at data from before the user could read the file.
-            if (files.TryGetValue(records[0].Ino, out var now))
+            if (!files.TryGetValue(records[0].Ino, out var now))
+                continue;
+            rows[now.Ino] = [];
+            foreach (var version in ArchivedVersion.Of(records, _ => true))
             {
-                rows[now.Ino] = [.. ArchivedVersion.Of(records, _ => true).Select(
-                    version => RowOf(version, IsCurrent(version, now) ? "current" : "old") with { Sha256 = null })];
+                // A checksum would confirm a guess at data from before the user could read the file.
+                var row = await RowOfAsync(version, IsCurrent(version, now) ? "current" : "old", cancellationToken);
+                rows[now.Ino].Add(row with { Sha256 = null });
             }
         }
 
@@ -112,7 +121,7 @@ internal sealed class VersionListing(IArchiveVolume volume, HistorySearch search
     private static bool IsCurrent(ArchivedVersion version, InodeState now) => !now.IsFile
         || (version.Record.Copy is { } copy ? copy.Version == now.DataVersion : version.Record.Size == now.Size);
 
-    private VersionRow RowOf(ArchivedVersion version, string state) => new(
+    private async Task<VersionRow> RowOfAsync(ArchivedVersion version, string state, CancellationToken end) => new(
         version.Id,
         version.Inode switch
         {
@@ -123,7 +132,8 @@ internal sealed class VersionListing(IArchiveVolume volume, HistorySearch search
         },
         state,
         version.IsRestorable && !(version.Record.Copy is { } copy
-            && abandoned.Contains(AbandonedCopies.KeyOf(search.Catalogue.Number, version.Record.Ino, copy))),
+            && (abandoned.Contains(AbandonedCopies.KeyOf(search.Catalogue.Number, version.Record.Ino, copy))
+                || (copies is not null && await copies.IsThereAsync(copy, end) == false))),
         version.Inode.IsFile ? version.Record.Size : 0,
         version.Time,
         version.Record.Mtime.Seconds,

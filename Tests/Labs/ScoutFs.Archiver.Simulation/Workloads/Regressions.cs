@@ -41,6 +41,7 @@ internal sealed class Regressions(World world)
         ("rule-and-merges", 2, one => one.Rules.MergeAsync()),
         ("rule-and-bad-copy", 2, one => one.Rules.DropBesideDamageAsync()),
         ("rule-and-removal", 3, one => one.Rules.RemoveFirstAsync()),
+        ("rule-and-lost-store", 2, one => one.Rules.AbandonOnlyCopyAsync()),
     ];
 
     private SimVolume Volume => world.Site.Volumes[0];

@@ -181,6 +181,28 @@ internal sealed class RuleHistories(World world, Node node)
         Require((await TryAsync("status", "--json")).Prints("rule-conflict"), "a rule's lost store is not reported");
     }
 
+    public async Task AbandonOnlyCopyAsync()
+    {
+        _ = Write("proxies/only");
+        await RunAsync("policy", "set", "proxies", "--folder", Node.PathOf("proxies"), "--stores", "primary");
+        await RunAsync("run", "--once");
+        world.PlacedCopies = _ => 1;
+        await RunAsync("release", Node.PathOf("proxies/only"));
+        string[] state = ["state", "--json", Node.PathOf("proxies/only")];
+        Require((await RunAsync(state)).Prints("\"archived\":true"), "state does not find a copy");
+        Stores[0].IsDown = true;
+        Require((await TryAsync(state)).Prints("is unavailable"), "state vouches for an unavailable copy");
+        world.Guarantees.Damage(() => Stores.RemoveAt(0));
+        var init = await RunAsync("init", "--abandon", "primary");
+        Require(init.Prints("The files of the rule proxies are not released"), $"init ignores a rule: {init}");
+        var lost = await TryAsync(state);
+        Require(lost.Job.ExitCode == 1 && lost.Prints("\"archived\":false"), $"a lost file is archived: {lost}");
+        var versions = await TryAsync("versions", "--json", Node.PathOf("proxies/only"));
+        Require(versions.Prints("\"restorable\":false"), $"a lost version is restorable: {versions}");
+        await RunAsync("state", Node.PathOf("large"));
+        Require((await RunAsync("history", "--json")).Prints("--abandon primary"), "the journal lacks the removal");
+    }
+
     private static bool Has(SimStore store, Content content) => PlacementModel.Has(store, content);
 
     private static void Require(bool holds, string violation)

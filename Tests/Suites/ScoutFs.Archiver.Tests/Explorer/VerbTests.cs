@@ -350,7 +350,10 @@ internal sealed class VerbTests
                 Verb.Pin => new FilePinning(Volume, recall),
                 Verb.Release => new FileFreeing(Volume, new FileReleasing(Volume, releaser, excluded, archive.Time)),
                 _ => new FileStatus(
-                    Volume, excluded, request.ListsVersions ? new(archive.Store, SimulatedVolume.Fsid) : null),
+                    Volume,
+                    excluded,
+                    new CopySearch(archive.Contents),
+                    request.ListsVersions ? new(archive.Store, SimulatedVolume.Fsid) : null),
             };
         }
 

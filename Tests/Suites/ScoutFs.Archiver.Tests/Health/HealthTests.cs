@@ -4,7 +4,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Archiver.Commands;
+using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Ownership;
@@ -141,7 +141,7 @@ internal sealed class HealthTests
         Assert.That(await ListProblemsAsync(), hasExpired ? Has.One.Contain("lacks the data") : Is.Empty);
         var file = (await _site.Volume.DescribeAsync([10], None))[0];
         Assert.That(
-            await ExplainCommand.FindLossAsync(_site.Contents, file, None),
+            await new CopySearch(_site.Contents).FindLossAsync(file, None),
             hasExpired ? Does.Contain("cannot be recalled") : Is.Null);
     }
 

@@ -1,0 +1,68 @@
+using System.Collections.Concurrent;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Rebuilding;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Files;
+
+/// <summary>Looks in all stores for the copies that xattrs and records name, without reading data. For one command.
+/// Thread-safe.</summary>
+internal sealed class CopySearch(ContentsArchive contents)
+{
+    /// <summary>Concurrent searches of a command.</summary>
+    public const int ParallelCount = 32;
+
+    private readonly ConcurrentDictionary<ArchiveStore, CopyPresence> _stores = new();
+
+    /// <summary>Whether any store has a copy; null if only an unavailable one may have it.</summary>
+    public async Task<bool?> IsThereAsync(CopyRecord copy, CancellationToken end)
+    {
+        bool? isThere = false;
+        foreach (var store in contents.Store.Set.InReadOrder)
+        {
+            var presence = _stores.GetOrAdd(store, one => new CopyPresence(contents.ForStore(one)));
+            try
+            {
+                if (!store.IsReadable)
+                    isThere = null;
+                else if (await presence.IsThereAsync(copy, end))
+                    return true;
+            }
+            catch (StoreException)
+            {
+                // If it is down, the other searches skip it.
+                _ = await store.CheckAsync(end);
+                isThere = null;
+            }
+        }
+
+        return isThere;
+    }
+
+    /// <summary>Says why the stores lack data that the file's xattrs promise; null: they have it.</summary>
+    public async Task<string?> FindLossAsync(InodeDescription file, CancellationToken end)
+    {
+        bool isOffline = file.Inode.OfflineBlocks > 0;
+        if (file.IsDamaged)
+            return null;
+        if ((isOffline ? OfflineCopy.Of(file) : DataComparer.CurrentCopyOf(file)) is not { } copy)
+        {
+            return isOffline && file.Tag?.Copy is not null
+                ? "It is offline, and its copy is of an earlier version. Restore that, or use \"scoutfs stage\"."
+                : null;
+        }
+
+        return await IsThereAsync(copy, end) switch
+        {
+            true => null,
+            null => "No available store has its copy. \"scoutfs-archiver status\" names the store that is unavailable.",
+            false when isOffline => "No available store has its copy, so its offline data cannot be recalled.",
+            false => "No available store has its copy. \"scoutfs-archiver archive\" copies it again.",
+        };
+    }
+}
