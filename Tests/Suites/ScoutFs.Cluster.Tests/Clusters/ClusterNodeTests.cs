@@ -229,7 +229,29 @@ internal sealed class ClusterNodeTests
         });
     }
 
-    // H-1: heartbeats of the new leader wait while the voter does, until it would stand for election.
+    // H-1: the deadline has passed, and heartbeats arrive again while the voter reads the quorum blocks.
+    [Test]
+    public void Voter_WhoseDeadlinePassedDuringAStall_TakesWaitingHeartbeatsFirst()
+    {
+        var cluster = new SimCluster(1);
+        cluster.Run(async () =>
+        {
+            await cluster.FormatAsync();
+            var members = await Task.WhenAll(Enumerable.Range(0, 3).Select(slot => cluster.MountAsync(slot)));
+            ulong term = (await cluster.ReadRecordsAsync()).MaxTerm;
+            cluster.Network.LossPerMille = 1000;
+            await Task.Delay(TimeSpan.FromSeconds(9), cluster.Time);
+            foreach (var voter in members.Where(static member => !member.Node.IsLeading))
+                cluster.Stall(voter, TimeSpan.FromSeconds(3));
+            await Task.Delay(TimeSpan.FromSeconds(2), cluster.Time);
+            cluster.Network.LossPerMille = 0;
+            await Task.Delay(TimeSpan.FromSeconds(20), cluster.Time);
+            Assert.That((await cluster.ReadRecordsAsync()).MaxTerm, Is.EqualTo(term));
+            await cluster.UnmountAsync();
+        });
+    }
+
+    // Heartbeats of the new leader wait while the voter does, until it would stand for election.
     [Test]
     public void Voter_WhoseDiskDidNotAnswer_HearsTheLeaderBeforeItStands()
     {
