@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using ScoutFs.Archiver.Explorer;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Platform.Text;
 

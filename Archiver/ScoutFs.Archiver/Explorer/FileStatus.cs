@@ -7,6 +7,7 @@ using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Platform.Text;
 

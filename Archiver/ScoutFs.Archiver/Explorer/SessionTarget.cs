@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;

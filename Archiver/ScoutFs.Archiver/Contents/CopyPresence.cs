@@ -2,11 +2,10 @@ using System;
 using System.Collections.Concurrent;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
 
-namespace ScoutFs.Archiver.Rebuilding;
+namespace ScoutFs.Archiver.Contents;
 
 /// <summary>Checks the existence and length of copies, with one request for each container. Thread-safe.</summary>
 internal sealed class CopyPresence(ContentsArchive contents)

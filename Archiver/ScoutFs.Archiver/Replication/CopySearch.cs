@@ -3,12 +3,11 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
-using ScoutFs.Archiver.Rebuilding;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
-namespace ScoutFs.Archiver.Files;
+namespace ScoutFs.Archiver.Replication;
 
 /// <summary>Looks in all stores for the copies that xattrs and records name, without reading data. For one command.
 /// Thread-safe.</summary>
