@@ -164,6 +164,9 @@ internal sealed class TapeFigures(TapeAdministrator admin, Action<string> print)
             Delay = TimeSpan.FromDays(1),
         });
         Room.Cartridges[^1].WarningAt = Room.Cartridges[^1].Capacity = int.MaxValue;
+
+        // On a full volume, the archiver would release other files too.
+        admin.Volume.TotalBlocks = (ulong)(100 * count);
         for (int number = 0; number < CartridgeCount * count; number++)
             admin.Volume.Write(admin.Volume.Create(1, $"{number}", SimVolume.FileMode), World.Site.NewContent(32));
         var wanted = admin.Volume.Files.OrderBy(_ => World.Choices.Next()).Take(count).ToList();

@@ -54,15 +54,15 @@ internal sealed class WriterCases(TapeAdministrator admin) : TapeHistory(admin)
         _ = await QueueAsync(8);
     }
 
-    // Returns the node that has written with each drive.
-    private Dictionary<SimUnit, string> WatchWriters(TimeSpan duration, HashSet<int>? counts = null)
+    // Returns the nodes that have written with each drive.
+    private Dictionary<SimUnit, HashSet<string>> WatchWriters(TimeSpan duration, HashSet<int>? counts = null)
     {
-        Dictionary<SimUnit, string> writers = [];
+        Dictionary<SimUnit, HashSet<string>> writers = [];
         Observe(call =>
         {
             if (call.Task.Operation != Operation.Write)
                 return;
-            _ = writers.TryAdd(call.Unit, call.Command.Node.Name);
+            writers[call.Unit] = [.. writers.GetValueOrDefault(call.Unit, []), call.Command.Node.Name];
             call.Unit.Spend(World.Scheduler.Now - call.Unit.BusyUntil + duration);
             _ = counts?.Add(Room.Drives.Count(drive => drive.BusyUntil > World.Scheduler.Now + (duration / 4)));
         });
@@ -76,7 +76,9 @@ internal sealed class WriterCases(TapeAdministrator admin) : TapeHistory(admin)
         var writers = WatchWriters(TimeSpan.FromSeconds(20), counts);
         _ = await ExpectAsync(0, "tape flush");
         Require(counts.Max() == 4, "the drives do not write at once", counts.Max());
-        Require(writers.Values.Count(name => name == _borrower.Node.Name) == 2, "the nodes have unequal shares");
+
+        // The mover writes the catalogue itself, in any drive.
+        Require(writers.Values.Count(nodes => nodes.Contains(_borrower.Node.Name)) == 2, "the shares are unequal");
         await Admin.DrainAsync();
         Require(
             Room.Drives.TrueForAll(drive => drive is { IsLocked: false, Reservations.Holder: null }),

@@ -503,7 +503,7 @@ internal static class PlantedFaults
         new(
             "F-2",
             "The vouch of a clone outlives the original's signs of life.",
-            "AdministratorTests",
+            "FenceLedgerTests",
             new SourceChange(
                 Ledger, "since + StaleLife : since", "(PLANTED ? TimeSpan.MaxValue : since + StaleLife) : since")),
         new(
