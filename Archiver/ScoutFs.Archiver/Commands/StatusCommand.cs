@@ -79,6 +79,7 @@ internal static class StatusCommand
         foreach (var store in status.Stores.Where(_ => status.Stores.Count > 1))
         {
             string state = store.Fault is not null ? (store.IsOnlyRead ? "only read" : "unavailable")
+                : status.IsRolledBack ? (store == status.Stores[0] ? "incomplete" : "not compared with the first yet")
                 : store.PendingParts > 0 ? $"{store.PendingParts} catalogue parts behind"
                 : "up to date";
             yield return $"Store    {store.Name} ({store.Location}): {state}";

@@ -11,6 +11,7 @@ using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Sharing;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
@@ -92,7 +93,14 @@ internal static class UsageCommand
         string? note = usage.IsRecounting ? "The archivers are still counting files that have not changed."
             : usage.IsCurrent ? null
             : $"{(usage.Backlog.HasMore ? "Many" : $"{usage.Backlog.Files}")} changed files are not counted yet."
-                + (until > 0 ? $" All changes before {ClockLog.TextOf(until)} are." : " Start an archiver.");
+                + (until > 0 ? $" All changes before {ClockLog.TextOf(until)} are." : " Keep an archiver running.");
+        if (await DamageLedger.LacksCopiesAsync(session.Store, number, cancellationToken))
+        {
+            await Console.Error.WriteLineAsync(
+                "Copies are missing or damaged, but their files count as copied here. \"scoutfs-archiver verify\" "
+                + "names them.");
+        }
+
         if (isJson)
         {
             Console.WriteLine(new JsonObject

@@ -7,6 +7,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Rebuilding;
+using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Volumes;
 using static ScoutFs.AdminApi.ModeBits;
 
@@ -34,6 +35,9 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
 
     /// <summary>Nothing is created, but all is reported as if it were.</summary>
     public bool IsDry { get; init; }
+
+    /// <summary>Looks for the data of each file, in place of the recall that a dry run omits.</summary>
+    public CopySearch? Copies { get; init; }
 
     /// <summary>The ordinary user for whom it works; null: an administrator.</summary>
     public UserScope? User { get; init; }
@@ -63,6 +67,13 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     {
         if (WhyNotRestore(record) is { } reason)
             throw new VolumeCallException(VolumeFault.Gone, reason);
+        if (Copies is not null && record.Copy is { } copy
+            && await Copies.IsThereAsync(copy, CancellationToken.None) is not true and var isThere)
+        {
+            throw new VolumeCallException(
+                VolumeFault.Gone, isThere is null ? CopySearch.Unavailable : "No store has the data of this version.");
+        }
+
         ulong ino = IsDry ? 0 : await MakeFileAsync(User?.Strip(record) ?? record, places);
         if (record.Copy?.FindWarning() is { } warning)
             Report($"{places[0].Path}: {warning}");

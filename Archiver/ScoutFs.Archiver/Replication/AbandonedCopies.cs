@@ -27,6 +27,16 @@ internal static class AbandonedCopies
     public static ValueTask<HashSet<string>> ListAsync(ArchiveView store, ulong number, CancellationToken end) =>
         store.ListAsync(ObjectKind.Abandoned.PrefixOf(number), end).Select(one => one.Key).ToHashSetAsync(null, end);
 
+    /// <summary>Gives a store all notes of another. Replication passes on only those of its own copies.</summary>
+    public static async Task CopyAsync(ArchiveStore source, ArchiveStore target, ulong number, CancellationToken end)
+    {
+        foreach (string key in (await ListAsync(source, number, end)).Except(await ListAsync(target, number, end)))
+        {
+            if (await source.ReadTextAsync(key, end) is { } text)
+                await target.WriteDurablyAsync(key, text, end);
+        }
+    }
+
     /// <summary>The key of a note.</summary>
     public static string KeyOf(ulong number, ulong ino, CopyRecord copy) =>
         $"{ObjectKind.Abandoned.PrefixOf(number)}{ino:x}.{copy.Version:x}";

@@ -16,6 +16,10 @@ internal sealed class CopySearch(ContentsArchive contents)
     /// <summary>Concurrent searches of a command.</summary>
     public const int ParallelCount = 32;
 
+    /// <summary>The message for a copy that only an unavailable store may have.</summary>
+    public const string Unavailable =
+        "No available store has its copy. \"scoutfs-archiver status\" names the store that is unavailable.";
+
     private readonly ConcurrentDictionary<ArchiveStore, CopyPresence> _stores = new();
 
     /// <summary>Whether any store has a copy; null if only an unavailable one may have it.</summary>
@@ -43,7 +47,8 @@ internal sealed class CopySearch(ContentsArchive contents)
         return isThere;
     }
 
-    /// <summary>Says why the stores lack data that the file's xattrs promise; null: they have it.</summary>
+    /// <summary>Says why the stores lack data that the file's xattrs promise; null: they have it. A loss is noted
+    /// for <c>status</c>.</summary>
     public async Task<string?> FindLossAsync(InodeDescription file, CancellationToken end)
     {
         bool isOffline = file.Inode.OfflineBlocks > 0;
@@ -56,10 +61,13 @@ internal sealed class CopySearch(ContentsArchive contents)
                 : null;
         }
 
-        return await IsThereAsync(copy, end) switch
+        bool? isThere = await IsThereAsync(copy, end);
+        if (isThere == false)
+            contents.Store.Set.Damage.Note(isOffline ? DamageLedger.LostFiles : DamageLedger.BadCopies);
+        return isThere switch
         {
             true => null,
-            null => "No available store has its copy. \"scoutfs-archiver status\" names the store that is unavailable.",
+            null => Unavailable,
             false when isOffline => "No available store has its copy, so its offline data cannot be recalled.",
             false => "No available store has its copy. \"scoutfs-archiver archive\" copies it again.",
         };

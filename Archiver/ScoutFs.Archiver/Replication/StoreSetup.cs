@@ -291,7 +291,8 @@ internal sealed class StoreSetup(
         }
     }
 
-    // Before an archiver starts on a new first store, that needs the volume's last seq and its heirs.
+    // Before an archiver starts on a new first store, that needs the volume's last seq and its heirs. Any new store
+    // needs the accepted losses, because it may outlast the others.
     private static async Task CopyNotesAsync(StoreSet stores, CancellationToken cancellationToken)
     {
         foreach (var source in stores.All.Skip(1))
@@ -301,7 +302,14 @@ internal sealed class StoreSetup(
                 _ = await new LostHistory(source, fsid)
                     .PassOnAsync(stores.First, () => Task.FromResult(false), cancellationToken);
                 await StoreNotes.CopyAsync(source, stores.First, fsid, cancellationToken);
+                await AbandonedCopies.CopyAsync(source, stores.First, fsid, cancellationToken);
             }
+        }
+
+        foreach (var target in stores.All.Skip(1))
+        {
+            foreach (ulong fsid in await stores.First.ListVolumesAsync(cancellationToken))
+                await AbandonedCopies.CopyAsync(stores.First, target, fsid, cancellationToken);
         }
     }
 }

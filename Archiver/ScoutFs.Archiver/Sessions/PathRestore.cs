@@ -245,6 +245,7 @@ internal sealed class PathRestore(
         {
             IsResuming = isResuming,
             IsDry = wanted.IsDry,
+            Copies = wanted.IsDry ? new(FileOperations.ContentsOf(session)) : null,
             User = User,
             SkipsMoved = search.IsOwn && wanted.At is null && wanted.Version is null,
             Created = NoteCreated,

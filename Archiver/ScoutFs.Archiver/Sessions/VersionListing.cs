@@ -32,8 +32,8 @@ internal sealed class VersionListing(
         var abandoned = await AbandonedCopies.ListAsync(session.Store, search.Catalogue.Number, cancellationToken);
 
         // A request for each version is justified only while copies are known to be missing.
-        var damage = await DamageLedger.ListAsync(session.Store, search.Catalogue.Number, cancellationToken);
-        bool lacksCopies = damage.ContainsKey(DamageLedger.LostFiles) || damage.ContainsKey(DamageLedger.BadCopies);
+        bool lacksCopies = await DamageLedger.LacksCopiesAsync(
+            session.Store, search.Catalogue.Number, cancellationToken);
         return new VersionListing(
             session.Volume, search, abandoned, lacksCopies ? new(FileOperations.ContentsOf(session)) : null);
     }

@@ -66,6 +66,10 @@ internal sealed class DamageLedger(StoreSet set)
         return entries;
     }
 
+    /// <summary>Whether copies of a volume are known to be missing or damaged.</summary>
+    public static async Task<bool> LacksCopiesAsync(ArchiveView store, ulong number, CancellationToken end) =>
+        (await ListAsync(store, number, end)).Keys.Any(name => name is LostFiles or BadCopies);
+
     /// <summary>Notes damage of the mounted volume's archive, without waiting for a store.</summary>
     public void Note(string name) => _unsaved[(null, name)] = true;
 

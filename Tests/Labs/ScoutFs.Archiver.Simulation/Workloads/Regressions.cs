@@ -27,6 +27,7 @@ internal sealed class Regressions(World world)
         ("failed-file", 1, one => one.ArchiveIntoFullStoreAsync()),
         ("other-settings", 1, one => one.ShortenRetentionBesideServiceAsync()),
         ("bad-sector", 1, one => one.RecallBesideBadSectorAsync()),
+        ("state-meets-loss", 1, one => one.ListLostFileAsync()),
         ("stale-tag", 1, one => one.RecallWithStaleTagAsync()),
         ("dropped-member", 1, one => one.RollBackToDroppedMemberAsync()),
         ("repair-on-full-store", 1, one => one.RepairOnFullStoreAsync()),
@@ -206,6 +207,14 @@ internal sealed class Regressions(World world)
         await ExpectAsync(1, _node.Recall());
         if (Volume.Find("small")!.Offline != 0)
             throw new ViolationException("an intact copy is not recalled", "small");
+    }
+
+    private async Task ListLostFileAsync()
+    {
+        await ExpectAsync(0, _node.Release());
+        Damage("large", Fault.Missing);
+        await ExpectAsync(1, new Request(_node, "state", Node.PathOf("large")));
+        await ExpectAsync(1, _node.Status());
     }
 
     private async Task RecallWithStaleTagAsync()

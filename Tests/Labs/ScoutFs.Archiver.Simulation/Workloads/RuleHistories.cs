@@ -200,7 +200,23 @@ internal sealed class RuleHistories(World world, Node node)
         var versions = await TryAsync("versions", "--json", Node.PathOf("proxies/only"));
         Require(versions.Prints("\"restorable\":false"), $"a lost version is restorable: {versions}");
         await RunAsync("state", Node.PathOf("large"));
+        Require((await TryAsync("usage")).Prints("Copies are missing"), "usage hides a loss");
         Require((await RunAsync("history", "--json")).Prints("--abandon primary"), "the journal lacks the removal");
+
+        await TryAsync("run", "--once");
+        Files.Remove("proxies/only");
+        var dry = await TryAsync("restore", Node.PathOf("proxies/only"), "--dry-run");
+        Require(dry.Job.ExitCode == 1 && dry.Prints("No store has the data"), $"a lost file is restorable: {dry}");
+        await RunAsync("policy", "remove", "proxies");
+        await RunAsync("verify", "--accept-loss");
+        Stores.Add(new SimStore("third"));
+        await RunAsync("init");
+        await RunAsync("run", "--once");
+        world.Guarantees.Damage(() => Stores[0] = new SimStore("second"));
+        await RunAsync("init", "--replace", "second");
+        Require((await TryAsync("status")).Prints("): incomplete"), "an empty store is up to date");
+        await RunAsync("run", "--once");
+        await RunAsync("verify");
     }
 
     private static bool Has(SimStore store, Content content) => PlacementModel.Has(store, content);
