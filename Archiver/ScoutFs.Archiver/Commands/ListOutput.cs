@@ -24,6 +24,7 @@ internal sealed class ListOutput(
     // Guarded by _mutex.
     private readonly List<(string Text, bool IsFailure)> _messages = [];
     private long _count;
+    private bool _hasDoubt;
 
     // Set before the work begins.
     private Action<string> _print = Console.WriteLine;
@@ -75,6 +76,9 @@ internal sealed class ListOutput(
                 _print(row);
             }
 
+            if (result.State is { IsInDoubt: true } && !_hasDoubt)
+                _messages.Add((ArchiveState.Doubt, false));
+            _hasDoubt |= result.State is { IsInDoubt: true };
             if (result.Outcome != FileOutcome.Failed)
                 return;
             FailedCount++;

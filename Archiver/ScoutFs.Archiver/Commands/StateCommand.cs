@@ -60,6 +60,7 @@ internal static class StateCommand
             ["size"] = size,
             ["state"] = state.Place,
             ["archived"] = state.IsArchived,
+            ["in_doubt"] = state.IsInDoubt,
             ["pinned"] = state.IsPinned,
             ["message"] = result.Message,
         }.ToJsonString();

@@ -5,9 +5,12 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Replication;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Platform.Text;
 
@@ -21,12 +24,15 @@ namespace ScoutFs.Archiver.Explorer;
 internal sealed class FileStatus(
     IArchiveVolume volume, ExcludedPaths excluded, CopySearch copies, CatalogueScan? catalogue) : IFileOperation
 {
+    private bool? _lacksCopies;
+
     /// <inheritdoc/>
     public async Task RunAsync(
         IReadOnlyList<InodeDescription> inodes, Action<ulong, FileResult> finish, CancellationToken cancellationToken)
     {
         var files = inodes.Where(file => file.Inode.IsFile).ToList();
         var kept = await KeptFiles.FindAsync(volume, files, cancellationToken);
+        _lacksCopies ??= await LacksCopiesAsync(cancellationToken);
         string?[] losses = new string?[files.Count];
         await Parallel.ForEachAsync(
             files.Index(),
@@ -38,16 +44,28 @@ internal sealed class FileStatus(
             string place = inode.OfflineBlocks == 0 ? "Online" : inode.OnlineBlocks == 0 ? "Offline" : "Partly offline";
             var plan = await excluded.PlanAsync(volume, file, cancellationToken);
             string pin = kept.ContainsKey(inode.Ino) ? ", always kept online" : "";
-            string text = $"{place}{pin}, {ByteText.Of((long)inode.Size)}. {loss ?? plan.Reason}";
+            bool isArchived = plan.Step == FileStep.Record && loss is null;
+            bool isInDoubt = isArchived && inode.Size > 0 && _lacksCopies.Value;
+            string text = $"{place}{pin}, {ByteText.Of((long)inode.Size)}. {loss ?? plan.Reason}"
+                + (isInDoubt ? $" {ArchiveState.Doubt}" : "");
             if (catalogue is not null)
                 text += await ListVersionsAsync(catalogue, inode.Ino, cancellationToken);
             var state = new ArchiveState(
                 inode.OfflineBlocks == 0 ? "online" : inode.OnlineBlocks == 0 ? "offline" : "partial",
                 file.IsDamaged ? file.IsPinned : kept.ContainsKey(inode.Ino),
-                plan.Step == FileStep.Record && loss is null);
+                isArchived);
             var outcome = loss is null ? FileOutcome.Unchanged : FileOutcome.Failed;
-            finish(inode.Ino, new FileResult(outcome, text) { State = state });
+            finish(inode.Ino, new FileResult(outcome, text) { State = state with { IsInDoubt = isInDoubt } });
         }
+    }
+
+    // The first store has the ledger, and may be down.
+    private async Task<bool> LacksCopiesAsync(CancellationToken end)
+    {
+        ulong number = await VolumeEpoch.FindMarkedNumberAsync(volume, end);
+        var first = copies.Stores.First;
+        return !first.HasFailed && await Attempt.OrDefaultAsync(
+            () => DamageLedger.LacksCopiesAsync(first, number, end), exception => exception is StoreException);
     }
 
     // Only those of this inode: a ticket proves no right to other files that had its name.

@@ -22,11 +22,14 @@ internal sealed class CopySearch(ContentsArchive contents)
 
     private readonly ConcurrentDictionary<ArchiveStore, CopyPresence> _stores = new();
 
+    /// <summary>Where it looks.</summary>
+    public StoreSet Stores => contents.Store.Set;
+
     /// <summary>Whether any store has a copy; null if only an unavailable one may have it.</summary>
     public async Task<bool?> IsThereAsync(CopyRecord copy, CancellationToken end)
     {
         bool? isThere = false;
-        foreach (var store in contents.Store.Set.InReadOrder)
+        foreach (var store in Stores.InReadOrder)
         {
             var presence = _stores.GetOrAdd(store, one => new CopyPresence(contents.ForStore(one)));
             try
@@ -63,7 +66,7 @@ internal sealed class CopySearch(ContentsArchive contents)
 
         bool? isThere = await IsThereAsync(copy, end);
         if (isThere == false)
-            contents.Store.Set.Damage.Note(isOffline ? DamageLedger.LostFiles : DamageLedger.BadCopies);
+            Stores.Damage.Note(isOffline ? DamageLedger.LostFiles : DamageLedger.BadCopies);
         return isThere switch
         {
             true => null,

@@ -28,6 +28,7 @@ internal sealed class Regressions(World world)
         ("other-settings", 1, one => one.ShortenRetentionBesideServiceAsync()),
         ("bad-sector", 1, one => one.RecallBesideBadSectorAsync()),
         ("state-meets-loss", 1, one => one.ListLostFileAsync()),
+        ("state-after-corruption", 1, one => one.ListCorruptFileAsync()),
         ("stale-tag", 1, one => one.RecallWithStaleTagAsync()),
         ("dropped-member", 1, one => one.RollBackToDroppedMemberAsync()),
         ("repair-on-full-store", 1, one => one.RepairOnFullStoreAsync()),
@@ -215,6 +216,16 @@ internal sealed class Regressions(World world)
         Damage("large", Fault.Missing);
         await ExpectAsync(1, new Request(_node, "state", Node.PathOf("large")));
         await ExpectAsync(1, _node.Status());
+    }
+
+    private async Task ListCorruptFileAsync()
+    {
+        await ExpectAsync(0, _node.Release());
+        Damage("large", Fault.Corrupt);
+        await ExpectAsync(1, _node.Verify());
+        var state = await new Request(_node, "state", Node.PathOf("large")).RunAsync(world);
+        if (!state.Prints("reads no checksums"))
+            throw new ViolationException("state vouches for a corrupt copy", $"{state}");
     }
 
     private async Task RecallWithStaleTagAsync()
