@@ -9,12 +9,14 @@ using System.Text;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Testing.Tapes;
 
 namespace ScoutFs.PowerShell.Tests;
 
 /// <summary>Every cmdlet shows its result, fails with a sentence, and changes nothing with -WhatIf.</summary>
 [Platform("Linux")]
+[Category(TestCategories.Large)]
 internal sealed class CmdletTranscriptTests
 {
     private Shell _shell = null!;

@@ -10,6 +10,7 @@ using NUnit.Framework;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Integration.Tests.Devices;
 using ScoutFs.Testing;
+using ScoutFs.Testing.Sizes;
 
 namespace ScoutFs.Integration.Tests.Archive;
 
@@ -17,6 +18,7 @@ namespace ScoutFs.Integration.Tests.Archive;
 /// has.</summary>
 [Platform("Linux")]
 [CancelAfter(300_000)]
+[Category(TestCategories.Large)]
 internal sealed class RemoteRecallTests
 {
     private const string Flags = "scoutfs.hide.sam_flags";

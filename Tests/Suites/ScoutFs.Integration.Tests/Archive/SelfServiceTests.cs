@@ -10,6 +10,7 @@ using NUnit.Framework;
 using ScoutFs.AdminApi;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Integration.Tests.Devices;
+using ScoutFs.Testing.Sizes;
 
 namespace ScoutFs.Integration.Tests.Archive;
 
@@ -85,6 +86,7 @@ internal sealed partial class SelfServiceTests
     }
 
     [Test]
+    [Category(TestCategories.Large)]
     public async Task Verbs_OfSeveralUsersInARandomTree_FollowTheKernelAndRevealNoOtherName()
     {
         var random = TestContext.CurrentContext.Random;
@@ -150,6 +152,7 @@ internal sealed partial class SelfServiceTests
     }
 
     [Test]
+    [Category(TestCategories.Large)]
     public async Task Restore_ByAUser_BringsBackOnlyItsOwnFilesWithoutPrivileges()
     {
         _ = await RunAsync(Ann, "mkdir -p job/sub; seq 9999 >job/sub/text; echo 1 >job/tool; ln -s tool job/link");
@@ -186,6 +189,7 @@ internal sealed partial class SelfServiceTests
     }
 
     [Test]
+    [Category(TestCategories.Large)]
     public async Task Restore_OfWhatIsMissing_ChangesNothingElseAndLeavesDataOffline()
     {
         _ = await RunAsync(Root, """
@@ -233,6 +237,7 @@ internal sealed partial class SelfServiceTests
     }
 
     [Test]
+    [Category(TestCategories.Large)]
     public async Task Restore_Always_GivesNobodyMoreThanItHad()
     {
         _ = await RunAsync(Eve, "mkdir -m 700 own; seq 9 >own/text; seq 9 >left");

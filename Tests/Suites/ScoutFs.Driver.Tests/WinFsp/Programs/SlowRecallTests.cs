@@ -2,6 +2,7 @@ using System;
 using System.IO;
 using System.Linq;
 using NUnit.Framework;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.WinFsp.Host.Calls;
 using ScoutFs.WinFsp.Host.Security;
 using ScoutFs.WinFsp.Host.Win32;
@@ -76,6 +77,7 @@ internal sealed class SlowRecallTests() : ArchivedFileFixture(isSlow: true)
     }
 
     [Test]
+    [Category(TestCategories.Large)]
     public void Drive_With1000FilesWaitingFiveMinutes_WorksAndDeliversAllData([Values] bool isReleasedWhileOpen)
     {
         string[] paths = [.. Enumerable.Range(0, 1000).Select(static i => $@"X:\{i}")];
