@@ -91,6 +91,18 @@ internal static class CatalogueProof
             await store.DiscardAsync(ArchiveKeys.ReceiptOf(source), end);
     }
 
+    /// <summary>Deletes the receipts that slow writers have added while their parts were being replaced. Each would
+    /// pass for a gap after the next merge.</summary>
+    public static async Task WithdrawReceiptsAsync(
+        ArchiveView store, IReadOnlyCollection<string> deleted, CancellationToken end)
+    {
+        if (deleted.Count == 0 || !await StoreMark.HasProofAsync(store, end))
+            return;
+        var receipts = await ListReceiptsAsync(store, StoreKeys.FsidOf(deleted.First())!.Value, end);
+        foreach (string part in deleted.Where(receipts.Contains))
+            await store.DiscardAsync(ArchiveKeys.ReceiptOf(part), end);
+    }
+
     /// <summary>The keys of the parts that have a receipt.</summary>
     public static async Task<HashSet<string>> ListReceiptsAsync(
         ArchiveView store, ulong fsid, CancellationToken cancellationToken) =>

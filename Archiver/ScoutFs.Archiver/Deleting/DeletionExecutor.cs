@@ -49,6 +49,7 @@ internal sealed class DeletionExecutor(
 
         // An expiry must outlast the line that it cancels.
         await DeleteReplacedAsync(store, sources.OrderBy(source => PartName.Of(source).Range.Last), end);
+        await CatalogueProof.WithdrawReceiptsAsync(store, sources, end);
     }
 
     /// <summary>Makes the successors of some objects durable, and deletes these.</summary>

@@ -44,6 +44,29 @@ internal sealed class ConcurrentProcessTests
     }
 
     [Test]
+    public async Task Receipt_OfASlowWriter_IsNoGapOnceNoReceiptListsItsPart()
+    {
+        for (int call = 1; ; call++)
+        {
+            _site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+            var store = _site.Contents.Store;
+            string part = (await CatalogueReader.ListOnceAsync(store, Fsid, None))[0];
+            bool hasRun = false;
+            _site.Interleave(call, () =>
+            {
+                hasRun = true;
+                return CatalogueProof.AddReceiptAsync(store, part, [], None);
+            });
+            _ = await CleanAsync(Month);
+            if (!hasRun)
+                break;
+            string merged = (await CatalogueReader.ListOnceAsync(store, Fsid, None)).Single();
+            await CatalogueProof.WriteReceiptAsync(store, merged, [], None);
+            Assert.That(await CatalogueProof.FindGapsAsync(store, Fsid, None), Is.Empty, $"call {call}");
+        }
+    }
+
+    [Test]
     public async Task Replication_WhileAnotherProcessCleans_Succeeds()
     {
         await BeginAsync("ab");
