@@ -47,6 +47,9 @@ internal sealed class Expiry(IArchiveVolume volume, ArchiveView store, ulong fsi
     /// <summary>Where the retention period begins.</summary>
     public required RetentionLimit Limit { get; init; }
 
+    /// <summary>No dropped record has ended before this time, whatever the next record says.</summary>
+    public long MinEnd { get; init; }
+
     /// <summary>The longer periods.</summary>
     public required RuleRetention Rules { get; init; }
 
@@ -133,7 +136,7 @@ internal sealed class Expiry(IArchiveVolume volume, ArchiveView store, ulong fsi
             if (kept < history.Kept.Count && ReferenceEquals(history.Kept[kept], all[i - 1]))
                 kept++;
             else
-                _historyStart = Math.Max(_historyStart, Times.Apply([all[i]])[0].Time);
+                _historyStart = Math.Max(Math.Max(_historyStart, MinEnd), Times.Apply([all[i]])[0].Time);
         }
 
         Result.ExpiredCount += history.Dropped.Count;

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Simulation.Hosts;
 using ScoutFs.Archiver.Simulation.Models;
 using ScoutFs.Archiver.Simulation.Oracles;
@@ -29,6 +30,7 @@ internal sealed class Regressions(World world)
         ("bad-sector", 1, one => one.RecallBesideBadSectorAsync()),
         ("state-meets-loss", 1, one => one.ListLostFileAsync()),
         ("state-after-corruption", 1, one => one.ListCorruptFileAsync()),
+        ("cleaning-with-an-early-clock", 1, one => one.CleanWithEarlyClockAsync()),
         ("stale-tag", 1, one => one.RecallWithStaleTagAsync()),
         ("dropped-member", 1, one => one.RollBackToDroppedMemberAsync()),
         ("repair-on-full-store", 1, one => one.RepairOnFullStoreAsync()),
@@ -226,6 +228,24 @@ internal sealed class Regressions(World world)
         var state = await new Request(_node, "state", Node.PathOf("large")).RunAsync(world);
         if (!state.Prints("reads no checksums"))
             throw new ViolationException("state vouches for a corrupt copy", $"{state}");
+    }
+
+    private async Task CleanWithEarlyClockAsync()
+    {
+        await world.PassAsync(TimeSpan.FromSeconds(5));
+        string at = ClockLog.TextOf(world.Scheduler.Now.ToUnixTimeSeconds());
+        await world.PassAsync(TimeSpan.FromSeconds(5));
+        await ExpectAsync(0, _node.Clean());
+        world.ClockErrors[_node.Name] = TimeSpan.FromDays(-400);
+        Files.Write("large", Applications.LargeBytes);
+        await ExpectAsync(0, _node.RunOnce());
+        await world.PassAsync(TimeSpan.FromSeconds(5));
+        await ExpectAsync(0, _node.Clean());
+        world.ClockErrors.Clear();
+        string[] restore = ["restore", Node.PathOf(""), "--at", at, "--to", Node.PathOf("earlier")];
+        var command = await new Request(_node, restore) { MayFail = true }.RunAsync(world);
+        if (!command.Prints("The history is complete only from"))
+            throw new ViolationException("an expired state passes for complete", $"{command}");
     }
 
     private async Task RecallWithStaleTagAsync()
