@@ -57,7 +57,8 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
                 var lost = entry is null ? null : await Cache.FindPlaceAsync(entry, cancellationToken);
                 string hint = lost is null
                     ? "Scan any cartridge that \"scoutfs-archiver tape list\" shows as unscanned."
-                    : $"\"scoutfs-archiver tape verify {lost.Barcode}\" may bring it back.";
+                    : $"\"scoutfs-archiver tape verify {lost.Barcode}\" may bring it back, or \"tape scan\" of a "
+                        + "repacked cartridge that had it.";
                 throw new StoreException(
                     $"{key} is neither in {Name} nor readable on its tapes. {hint}", isMissing: true);
             }

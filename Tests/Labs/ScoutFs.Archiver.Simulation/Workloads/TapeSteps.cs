@@ -111,8 +111,18 @@ internal sealed class TapeSteps(World world, SeededRun run, SimStore store)
         world.Scheduler.Log("a block that the repack has written becomes unreadable");
         world.Damaged.Add((store, ""));
         _admin.Guarantees.Damage(() => block.IsUnreadable = true);
-        if (await _admin.RunAsync($"tape reuse {source.Barcode}") is { Job.ExitCode: not 0 })
-            await _admin.InsistAsync($"tape repack {source.Barcode}");
+        if (await _admin.RunAsync($"tape reuse {source.Barcode}") is not { Job.ExitCode: not 0 } refusal)
+            return;
+
+        // Other damage can end the command before it reads the copies. A failed recall would advise these steps.
+        if (!refusal.Prints("cannot be read from"))
+        {
+            var successor = Room.Cartridges.First(one => one.Objects.Contains(block));
+            _ = await _admin.RunAsync($"tape verify {successor.Barcode}");
+            _ = await _admin.RunAsync($"tape scan {source.Barcode}");
+        }
+
+        await _admin.InsistAsync($"tape repack {source.Barcode}");
     }
 
     // After a flush, the tapes alone must bring back everything, for all volumes.
