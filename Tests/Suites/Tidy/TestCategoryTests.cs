@@ -10,8 +10,8 @@ public sealed class TestCategoryTests
     [TestCase("RealTime", "Integration.Tests Posix.Tests PowerShell.Tests Service.Tests")]
     [TestCase(
         "Large",
-        "Archiver.Tests Cluster.Tests Driver.Tests Engine.Tests Integration.Tests Service.Tests "
-        + "Simulation Volume.Tests")]
+        "Archiver.Tests Cluster.Tests Driver.Tests Engine.Tests Integration.Tests PowerShell.Tests "
+        + "Service.Tests Simulation Volume.Tests")]
     public void Category_Repository_IsUsedOnlyWhereItRuns(string category, string suites)
     {
         var users = SourceTree.CSharp

@@ -80,8 +80,10 @@ internal static class FaultEnumeration
         if (request.Args.Contains("--at") && world.Damaged[0].Key.EndsWith("/clock", StringComparison.Ordinal))
             return;
 
-        // The status of a rebuilt volume does not cover the catalogue of the lost one.
-        if (request.Args[0] != "rebuild" && (await request.Node.Status().RunAsync(world)).Job.ExitCode == 0)
+        // The status of a rebuilt volume does not cover the catalogue of the lost one. A further store that has lost a
+        // part is shown as behind, which is healthy until it is overdue.
+        if (request.Args[0] != "rebuild" && await request.Node.Status().RunAsync(world) is { Job.ExitCode: 0 } status
+            && !(command.Prints("has not reached it yet") && status.Prints("catalogue parts behind")))
             throw new ViolationException($"status is healthy while {request.Args[0]} fails", $"{command}");
         _ = await request.Node.Verify().RunAsync(world);
         if (replicated.Contains(world.Damaged[0].Key) && !world.Guarantees.HasExcusedLoss

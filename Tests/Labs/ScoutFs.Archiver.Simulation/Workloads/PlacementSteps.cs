@@ -79,11 +79,16 @@ internal sealed class PlacementSteps(World world, PolicyModel policy, PlacementM
             return;
         }
 
+        // A state that was recorded again after a crash keeps the stores of both records.
+        var repeated = ManualRecovery.ListRecords(Stores[0]).Select(one => one.Line).Distinct()
+            .CountBy(line => (line.Seq, line.Copy.Key)).Where(same => same.Value > 1).Select(same => same.Key.Key)
+            .ToHashSet();
         var surplus = (
             from file in Volume.Files
             from store in Stores
             where !model.StoresOf(file).Contains(store.Name) && file.Tag?.Copy is { IsMember: false } copy
                 && copy.Version == file.State.DataVersion && store[copy.Key] is not null
+                && !repeated.Contains(copy.Key)
             select (store, file.Tag!.Copy!.Key)).ToList();
         await RequireAsync(node, "clean");
         var plan = await RequireAsync(node, "clean", "--drop-surplus", "--dry-run");

@@ -109,7 +109,8 @@ internal sealed class StoreSteps(World world, SeededRun run)
         foreach (var one in run.OnePerVolume)
             _ = await one.RunOnce().RunAsync(world);
         if (await FindFaultAsync() is null && await TryRemoveAsync(node, store) is { } refusal
-            && world.IsIntact && Site.Stores.TrueForAll(one => one is { IsRecoverable: true, Rule: null }))
+            && !refusal.Prints("It is restored to be checked") && world.IsIntact
+            && Site.Stores.TrueForAll(one => one is { IsRecoverable: true, Rule: null }))
             throw new ViolationException("a verified store cannot be removed", $"{refusal}");
     }
 
