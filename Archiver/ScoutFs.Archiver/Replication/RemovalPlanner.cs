@@ -59,7 +59,11 @@ internal sealed class RemovalPlanner(
         if (volume is not null)
             await CheckOfflineAsync(volume, _own!.Value, end);
         foreach (ulong number in numbers.Where(_ => !isRefused))
+        {
             await CheckRecordedAsync(number, end);
+            await CheckInheritedAsync(number, end);
+        }
+
         await Task.WhenAll(remaining.Select(store => store.Set.SaveEvidenceAsync(end)));
         if (_rescuedCount > 0)
             plan.Notices.Add($"{_rescuedCount} bad copies in {Receiver.Name} were repaired from the old store.");
@@ -171,6 +175,28 @@ internal sealed class RemovalPlanner(
         {
             plan.Add(gap.Message);
             _ = plan.Damage.Add((number, DamageLedger.Catalogue));
+        }
+    }
+
+    // An heir that was never archived may use any copy, even one whose record has expired.
+    private async Task CheckInheritedAsync(ulong number, CancellationToken end)
+    {
+        var all = new UnionStore([.. remaining, .. leaving]);
+        foreach (ulong heir in await Retirement.ListUsersAsync(all, number, end))
+        {
+            if (heir == _own || await Retirement.FindAsync(all, heir, end) is not null
+                || (await CatalogueReader.ListOnceAsync(all, heir, end)).Count > 0)
+                continue;
+            var lacking = await leaving.ToAsyncEnumerable()
+                .SelectMany(store => store.ListAsync(ObjectKind.Data.PrefixOf(number), end)).Select(found => found.Key)
+                .FirstOrDefaultAsync(async (key, token) => await Combined.FindLengthAsync(key, token) is null, end);
+            if (lacking is not null)
+            {
+                plan.Add($"The clone or rebuild {heir:x16} was never archived, and may need {lacking}, which the "
+                    + $"remaining stores lack. Run its archiver, or \"scoutfs-archiver retire {heir:x16}\".");
+            }
+
+            return;
         }
     }
 

@@ -24,6 +24,7 @@ internal sealed class Regressions(World world)
         ("removal-meets-damage", 2, one => one.RemoveBesideDamagedPartAsync()),
         ("removal-after-race", 2, one => one.RemoveAfterLateAnnouncementAsync()),
         ("removal-after-verify", 2, one => one.RemoveAfterNewRecordAsync()),
+        ("removal-beside-new-heir", 1, one => one.RemoveBesideNewHeirAsync()),
         ("undelete", 1, one => one.UndeleteAcrossCleaningAsync()),
         ("failed-file", 1, one => one.ArchiveIntoFullStoreAsync()),
         ("other-settings", 1, one => one.ShortenRetentionBesideServiceAsync()),
@@ -148,6 +149,35 @@ internal sealed class Regressions(World world)
         world.Site.Detached.Add(world.Site.Stores[0]);
         world.Site.Stores.RemoveAt(0);
         await ExpectAsync(0, new Request(_node, "init"));
+    }
+
+    // Only the heir, which has no catalogue yet, uses the old copy.
+    private async Task RemoveBesideNewHeirAsync()
+    {
+        var heir = _node with { Volume = world.Site.AddVolume().Id };
+        await ExpectAsync(0, heir.Rebuild(Checkpoint.Take(world, Volume), isLatest: true));
+        Files.Write("large", Applications.LargeBytes);
+        await ExpectAsync(0, _node.RunOnce());
+        await world.PassAsync(TimeSpan.FromMinutes(1));
+        await ExpectAsync(0, _node.Clean());
+        var first = Store;
+        world.Site.Stores.Add(new SimStore("second"));
+        await ExpectAsync(0, new Request(_node, "init"));
+        await ExpectAsync(0, _node.RunOnce());
+        await RemoveAsync(1);
+        world.Site.Stores.Insert(0, first);
+        world.Site.Detached.Clear();
+        await ExpectAsync(0, heir.RunOnce());
+        await RemoveAsync(0);
+        world.Site.Detached.Clear();
+        await world.CheckAsync();
+
+        Task RemoveAsync(int exitCode)
+        {
+            world.Site.Detached.Add(first);
+            world.Site.Stores.RemoveAt(0);
+            return ExpectAsync(exitCode, new Request(_node, "init") { MayFail = true });
+        }
     }
 
     private async Task UndeleteAcrossCleaningAsync()

@@ -109,10 +109,14 @@ internal sealed class StoreSteps(World world, SeededRun run)
         foreach (var one in run.OnePerVolume)
             _ = await one.RunOnce().RunAsync(world);
         if (await FindFaultAsync() is null && await TryRemoveAsync(node, store) is { } refusal
-            && !refusal.Prints("It is restored to be checked") && world.IsIntact
+            && !refusal.Prints("It is restored to be checked") && !NeedsRetirement(refusal) && world.IsIntact
             && Site.Stores.TrueForAll(one => one is { IsRecoverable: true, Rule: null }))
             throw new ViolationException("a verified store cannot be removed", $"{refusal}");
     }
+
+    // No step retires the volume of a failed rebuild.
+    private bool NeedsRetirement(Invocation refusal) =>
+        refusal.Prints("was never archived") && world.Guarantees.Destroyed.Count > 0;
 
     // Returns the command that has objected. Otherwise the store is erased, which must lose nothing.
     private async Task<Invocation?> TryRemoveAsync(Node node, SimStore store)
@@ -126,6 +130,9 @@ internal sealed class StoreSteps(World world, SeededRun run)
         bool isCovered = Site.Volumes.Count == 1
             || world.Configurations.GetValueOrDefault(node.Name)?.Stores.Contains(node.Describe(store)) == true;
         var init = await new Request(node, "init") { MayFail = true }.RunAsync(world);
+
+        // A first store from a backup may not know of the store, and then "init" removes nothing.
+        isCovered &= init.Prints("is no longer part of the archive");
         var objection = init.Job.ExitCode != 0 ? init : isCovered ? null : await FindFaultAsync();
         Site.Detached.Clear();
         world.Scheduler.Log(store.Name, objection is null ? "is erased" : "is put back");
