@@ -174,6 +174,10 @@ internal static class Requests
             from met in command.DamageMet
             where met.Store[met.Key] == met.Object && IsInUse(status, met.Key)
                 && status.World.Site.Stores.Contains(met.Store)
+
+                // A tape mover copies the parts of a further store without parsing them, since they may be encrypted.
+                && !(met.Store.Tape is not null && met.Store != status.World.Site.Stores[0]
+                    && ManualRecovery.IsPart(met.Key) && command.Args[0] is not ("verify" or "clean"))
             select $"{command.Job.Name} has read the damaged {met.Key} of {met.Store.Name}");
 
     // A reader of a container need not check the members that it passes over.
