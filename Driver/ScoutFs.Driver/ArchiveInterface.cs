@@ -39,12 +39,19 @@ public sealed partial class ArchiveInterface
     private enum Needs
     {
         None = 0,
-        Change = 1 << 0,
-        Readable = 1 << 1,
-        Writable = 1 << 2,
-        Administrator = 1 << 3,
-        Search = 1 << 4,
+        Readable = 1 << 0,
+        Writable = 1 << 1,
+        Administrator = 1 << 2,
+        Search = 1 << 3,
     }
+
+    /// <summary>Whether an ioctl changes the volume.</summary>
+    /// <param name="request">The ioctl number, which need not be an <see cref="ArchiveRequest"/>.</param>
+    /// <returns>False for an unknown one.</returns>
+    public static bool IsChange(uint request) => (ArchiveRequest)request is ArchiveRequest.Release
+        or ArchiveRequest.Stage or ArchiveRequest.SetAttrMore or ArchiveRequest.MoveBlocks
+        or ArchiveRequest.ResizeDevices or ArchiveRequest.SetAttrX or ArchiveRequest.AddQuotaRule
+        or ArchiveRequest.DelQuotaRule or ArchiveRequest.PunchOffline or ArchiveRequest.InjectTotlDelta;
 
     /// <summary>Handles an ioctl.</summary>
     /// <param name="request">The ioctl number, which need not be an <see cref="ArchiveRequest"/>.</param>
@@ -58,27 +65,28 @@ public sealed partial class ArchiveInterface
         uint request, ulong ino, ulong address, IArchiveCaller caller, CancellationToken cancellationToken)
     {
         const Needs readableByAdministrator = Needs.Readable | Needs.Administrator;
-        const Needs changeByAdministrator = Needs.Change | Needs.Administrator;
+        if (IsChange(request) && !caller.MayChange)
+            return new((FsError.ReadOnly, 0));
         var call = new ArchiveCall(ino, address, caller, cancellationToken);
         return (ArchiveRequest)request switch
         {
             ArchiveRequest.WalkInodes => RunAsync<ArchiveWalkInodes>(call, Needs.None, WalkInodesAsync),
             ArchiveRequest.InoPath => RunAsync<ArchiveInoPath>(call, Needs.Search, FindPathAsync),
-            ArchiveRequest.Release => RunAsync<ArchiveRelease>(call, Needs.Change, ReleaseAsync),
-            ArchiveRequest.Stage => RunAsync<ArchiveStage>(call, Needs.Change, StageAsync),
+            ArchiveRequest.Release => RunAsync<ArchiveRelease>(call, Needs.None, ReleaseAsync),
+            ArchiveRequest.Stage => RunAsync<ArchiveStage>(call, Needs.None, StageAsync),
             ArchiveRequest.StatMore => StatAsync(call),
             ArchiveRequest.DataWaiting => RunAsync<ArchiveDataWaiting>(call, Needs.None, ListWaitingAsync),
             ArchiveRequest.SetAttrMore => RunAsync<ArchiveSetAttrMore>(
-                call, Needs.Writable | changeByAdministrator, SetOlderAttributesAsync),
+                call, Needs.Writable | Needs.Administrator, SetOlderAttributesAsync),
             ArchiveRequest.ListXattrHidden => RunAsync<ArchiveListXattrHidden>(call, Needs.None, ListHiddenAsync),
             ArchiveRequest.SearchXattrs => RunAsync<ArchiveSearchXattrs>(
                 call, readableByAdministrator, SearchXattrsAsync),
             ArchiveRequest.StatFsMore => GetStatusAsync(call),
             ArchiveRequest.DataWaitErr => RunAsync<ArchiveDataWaitErr>(call, Needs.Administrator, FailWaitingAsync),
             ArchiveRequest.AllocDetail => RunAsync<ArchiveAllocDetail>(call, Needs.None, ListAllocatorsAsync),
-            ArchiveRequest.MoveBlocks => RunAsync<ArchiveMoveBlocks>(call, Needs.Change, MoveBlocksAsync),
+            ArchiveRequest.MoveBlocks => RunAsync<ArchiveMoveBlocks>(call, Needs.None, MoveBlocksAsync),
             ArchiveRequest.ResizeDevices => RunAsync<ArchiveResizeDevices>(
-                call, Needs.Readable | changeByAdministrator, ResizeAsync),
+                call, Needs.Readable | Needs.Administrator, ResizeAsync),
             ArchiveRequest.ReadXattrTotals => RunAsync<ArchiveReadXattrTotals>(
                 call, readableByAdministrator, ListTotalsAsync),
             ArchiveRequest.GetAllocatedInos => RunAsync<ArchiveGetAllocatedInos>(
@@ -86,18 +94,18 @@ public sealed partial class ArchiveInterface
             ArchiveRequest.GetReferringEntries => RunAsync<ArchiveGetReferringEntries>(
                 call, Needs.Search, ListLinksAsync),
             ArchiveRequest.GetAttrX => RunAsync<ArchiveAttrXMask>(call, Needs.None, GetAttributesAsync),
-            ArchiveRequest.SetAttrX => RunAsync<ArchiveAttrXMask>(call, changeByAdministrator, SetAttributesAsync),
+            ArchiveRequest.SetAttrX => RunAsync<ArchiveAttrXMask>(call, Needs.Administrator, SetAttributesAsync),
             ArchiveRequest.GetQuotaRules => RunAsync<ArchiveGetQuotaRules>(
                 call, Needs.Administrator, ListQuotaRulesAsync),
             ArchiveRequest.AddQuotaRule => RunAsync<ArchiveQuotaRule>(
-                call, changeByAdministrator, (made, rule) => ChangeQuotaRuleAsync(made, rule, isAdded: true)),
+                call, Needs.Administrator, (made, rule) => ChangeQuotaRuleAsync(made, rule, isAdded: true)),
             ArchiveRequest.DelQuotaRule => RunAsync<ArchiveQuotaRule>(
-                call, changeByAdministrator, (made, rule) => ChangeQuotaRuleAsync(made, rule, isAdded: false)),
+                call, Needs.Administrator, (made, rule) => ChangeQuotaRuleAsync(made, rule, isAdded: false)),
             ArchiveRequest.ReadXattrIndex => RunAsync<ArchiveReadXattrIndex>(
                 call, Needs.Administrator, ListXattrIndexAsync),
-            ArchiveRequest.PunchOffline => RunAsync<ArchivePunchOffline>(call, Needs.Change, PunchOfflineAsync),
+            ArchiveRequest.PunchOffline => RunAsync<ArchivePunchOffline>(call, Needs.None, PunchOfflineAsync),
             ArchiveRequest.InjectTotlDelta => RunAsync<ArchiveInjectTotlDelta>(
-                call, changeByAdministrator, InjectTotalAsync),
+                call, Needs.Administrator, InjectTotalAsync),
             _ => new((FsError.UnknownRequest, 0)),
         };
     }
@@ -115,8 +123,6 @@ public sealed partial class ArchiveInterface
 
     private static FsError Check(IArchiveCaller caller, Needs needs)
     {
-        if ((needs & Needs.Change) != 0 && !caller.MayChange)
-            return FsError.ReadOnly;
         if ((needs & Needs.Readable) != 0 && !caller.HasOpenFor(OpenUses.Read))
             return FsError.BadHandle;
         if ((needs & Needs.Writable) != 0 && !caller.HasOpenFor(OpenUses.Write))

@@ -27,6 +27,9 @@ internal sealed class DurableRequests(FileSystem fs, FuseOptions options, Action
         FuseOpcode.Create or FuseOpcode.MkNod or FuseOpcode.MkDir or FuseOpcode.Symlink or FuseOpcode.Link
             or FuseOpcode.Unlink or FuseOpcode.RmDir or FuseOpcode.Rename or FuseOpcode.Rename2 => _syncsNames,
         FuseOpcode.SetAttr or FuseOpcode.SetXattr or FuseOpcode.RemoveXattr or FuseOpcode.Fallocate => _syncsAll,
+        FuseOpcode.Ioctl => _syncsAll && request.Arguments<FuseIoctlIn>().Command is var command
+            && (command is FuseOperations.SetFlags or FuseOperations.SetExtendedFlags
+                || ArchiveInterface.IsChange(command)),
         _ => false,
     };
 

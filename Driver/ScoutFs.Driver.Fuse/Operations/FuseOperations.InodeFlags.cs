@@ -14,10 +14,10 @@ namespace ScoutFs.Driver.Fuse.Operations;
 /// to retention.</content>
 internal sealed partial class FuseOperations
 {
-    private const uint GetFlags = 0x80086601;
-    private const uint SetFlags = 0x40086602;
-    private const uint GetExtendedFlags = 0x801c581f;
-    private const uint SetExtendedFlags = 0x401c5820;
+    /// <summary>The ioctls that set them.</summary>
+    public const uint SetFlags = 0x40086602, SetExtendedFlags = 0x401c5820;
+
+    private const uint GetFlags = 0x80086601, GetExtendedFlags = 0x801c581f;
 
     private const uint Immutable = 0x10;
     private const uint ExtendedImmutable = 0x8;

@@ -106,6 +106,34 @@ public sealed class MountOptionTests
         await volume.CheckAsync();
     }
 
+    [Test]
+    public async Task Ioctl_OnAMountThatSyncs_SurvivesACrash([Values] bool isRelease)
+    {
+        await using TestVolume volume = await TestVolume.MountAsync("sync");
+        using (Folder root = Folder.At(volume.MountPoint))
+        {
+            root.Write("file", new byte[4096]);
+            using OpenFile file = root.Open("file", OpenFlags.O_RDWR);
+            (isRelease ? file.Release(0, 4096, file.StatMore().Version) : SetImmutable(file)).Ok();
+        }
+
+        await volume.CrashAsync();
+        using (Folder root = Folder.At(volume.MountPoint))
+        {
+            using OpenFile file = root.Open("file");
+            if (isRelease)
+                Assert.That(file.StatMore().Offline, Is.EqualTo(1));
+            else
+                root.Unlink("file").Is(Errno.EPERM);
+        }
+
+        static unsafe Result SetImmutable(OpenFile file)
+        {
+            int flags = 0x10;
+            return file.Ioctl(0x40086602, &flags);
+        }
+    }
+
     // As "mount -o remount,ro,bind" does.
     [Test]
     public async Task CallOfAnAgent_ThroughAReadOnlyMount_ChangesNothing()
