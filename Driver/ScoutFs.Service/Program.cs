@@ -130,7 +130,7 @@ internal static class Program
         {
             logger.Fault(exception);
             reporter.Fail($"Internal error in scoutfsd: {exception.Message} See {log.FilePath} for details.");
-            return ExitCodes.Failed;
+            return reporter.FaultCode;
         }
     }
 

@@ -1,6 +1,7 @@
 using System;
 using System.Net.Sockets;
 using System.Text;
+using ScoutFs.Hosting;
 using ScoutFs.Platform.Linux;
 using ScoutFs.Platform.Processes;
 using ScoutFs.Service.Configuration;
@@ -21,11 +22,15 @@ internal sealed class StartReporter
     /// <summary>True if a parent waits for the report. The daemon then runs in the background.</summary>
     public bool IsAwaited => _descriptor is not null;
 
+    /// <summary>The exit code for an internal error. Once the volume was mounted, it may have changed.</summary>
+    public int FaultCode { get; private set; } = ExitCodes.Failed;
+
     /// <summary>Reports a successful mount and continues in a new session. Call it once.</summary>
     /// <param name="plan">What is mounted.</param>
     /// <param name="keepsInput">Standard input stays open.</param>
     public void Succeed(MountConfiguration plan, bool keepsInput)
     {
+        FaultCode = ExitCodes.NotClean;
         NotifySystemd("READY=1");
         if (_descriptor is null)
             return;
