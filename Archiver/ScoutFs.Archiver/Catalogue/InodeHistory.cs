@@ -21,9 +21,7 @@ internal sealed record InodeHistory(IReadOnlyList<InodeRecord> Kept, IReadOnlyLi
     public static InodeHistory Of(
         IReadOnlyList<InodeRecord> records, RetentionLimit limit, Func<InodeRecord, RetentionLimit>? limitOf = null)
     {
-        // A state is current until the next record. If two archivers have copied the last state, the file's tag may
-        // name either copy.
-        var kept = records.Where((record, i) => record.Seq == records[^1].Seq || !limit.IsAfter(records[i + 1])
+        var kept = records.Where((record, i) => IsCurrent(records, i) || !limit.IsAfter(records[EndOf(records, i)])
             || limitOf?.Invoke(record).IsAfter(NextStateOf(records, i)) == false).ToList();
         if (kept is [{ IsGone: true } gone] && (limit with { Time = limit.Time - RememberedSeconds }).IsAfter(gone))
             kept.Clear();
@@ -41,10 +39,10 @@ internal sealed record InodeHistory(IReadOnlyList<InodeRecord> Kept, IReadOnlyLi
     public static long? FindNextExpiry(IReadOnlyList<InodeRecord> records, Func<InodeRecord, long> extraSeconds) =>
         records is [{ IsGone: true } gone]
             ? gone.Time + RememberedSeconds
-            : records.Index().Where(one => one.Item.Seq != records[^1].Seq).Min(one => (long?)(
+            : records.Index().Where(one => !IsCurrent(records, one.Index)).Min(one => (long?)(
                 extraSeconds(one.Item) is > 0 and long extra
                     ? NextStateOf(records, one.Index).Time + extra
-                    : records[one.Index + 1].Time));
+                    : records[EndOf(records, one.Index)].Time));
 
     /// <summary>The copies that a later copy of the same version replaces: a repair, or the twin that a second archiver
     /// made. The loss of one is no fault, unless the file's tag still names it.</summary>
@@ -72,7 +70,23 @@ internal sealed record InodeHistory(IReadOnlyList<InodeRecord> Kept, IReadOnlyLi
     public static InodeRecord? At(IReadOnlyList<InodeRecord> records, long time) =>
         records.LastOrDefault(record => record.Time <= time) is { IsGone: false } state ? state : null;
 
+    // If two archivers have copied the last state, the file's tag may name either copy.
+    private static bool IsCurrent(IReadOnlyList<InodeRecord> records, int index) =>
+        records[index].Seq == records[^1].Seq || EndOf(records, index) == records.Count;
+
+    // The index of the record that supersedes one. A copy stays current for as long as its data does: if the file has
+    // lost its tag in a crash and is excluded since, later records of the same data name no copy.
+    private static int EndOf(IReadOnlyList<InodeRecord> records, int index)
+    {
+        var record = records[index];
+        int end = index + 1;
+        while (record.Copy is not null && end < records.Count && records[end] is { Copy: null, IsGone: false } next
+            && (next.Size, next.Mtime) == (record.Size, record.Mtime))
+            end++;
+        return end;
+    }
+
     // Another record of the same state may be from before the rule that keeps this one.
     private static InodeRecord NextStateOf(IReadOnlyList<InodeRecord> records, int index) =>
-        records.Skip(index + 1).First(record => record.Seq != records[index].Seq);
+        records.Skip(EndOf(records, index)).First(record => record.Seq != records[index].Seq);
 }

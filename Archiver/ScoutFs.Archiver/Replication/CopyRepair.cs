@@ -127,6 +127,8 @@ internal sealed class CopyRepair(IArchiveVolume volume, ulong fsid, ContentsArch
                 return (null, $" The file is deleted. {HistoryAdvice}");
             if (IsEarlier(copy, file))
                 return (null, $" It is of an earlier version of the file. {HistoryAdvice}");
+            if (NeedsNone(file))
+                return (null, $" The file is online, and does not use that copy. {HistoryAdvice}");
             if (file.Inode.OfflineBlocks > 0)
                 return (null, " The file is offline: restore that object from a backup.");
             if (file.Tag is not { } tag || tag.Copy != copy || file.Inode.DataVersion != copy.Version)
@@ -150,11 +152,13 @@ internal sealed class CopyRepair(IArchiveVolume volume, ulong fsid, ContentsArch
     private static bool IsEarlier(CopyRecord copy, InodeDescription file) => file.Inode.DataVersion != copy.Version
         && (file.Inode.OfflineBlocks == 0 || OfflineCopy.Of(file)?.Version > copy.Version);
 
+    private static bool NeedsNone(InodeDescription file) => file is { Inode.OfflineBlocks: 0, Tag: { Copy: null } };
+
     private async Task<bool> IsAbandonedAsync(CopyCheck check, ulong ino, CopyRecord copy, CancellationToken end)
     {
         bool isNoted = await AbandonedCopies.ContainsAsync(check.Available, fsid, ino, copy, end);
         if (!(isNoted || (AcceptsLoss && check.Unavailable.Count == 0))
-            || (await volume.DescribeAsync([ino], end) is [var file] && !IsEarlier(copy, file)))
+            || (await volume.DescribeAsync([ino], end) is [var file] && !IsEarlier(copy, file) && !NeedsNone(file)))
             return false;
         if (!isNoted)
             await AbandonedCopies.AddAsync(check.Available, fsid, ino, copy, end);

@@ -100,7 +100,8 @@ internal sealed class CatalogueScaleTests
         archive.Volume.TouchRoot();
         foreach (ulong ino in inos[..900])
             archive.Volume.Write(ino, $"file{ino}", []);
-        var changes = inos[..900].Select(ino => SampleRecords.File(ino, 1) with { Seq = 1, Time = 2000, Copy = null });
+        var changes = inos[..900].Select(
+            ino => SampleRecords.File(ino, 1) with { Seq = 1, Time = 2000, Size = 0, Copy = null });
         await CatalogueWriter.AppendAsync(store, Fsid, [.. changes], now, default);
         await new CleanState(0, 0, 0, null).WriteAsync(store, Fsid, default);
         store.Cost = default;
