@@ -24,6 +24,7 @@ internal sealed class SurplusCopies(
     IArchiveVolume volume, ArchiveView first, ArchiveStore replica, ulong fsid, Expiry expiry, Action<Deletion>? listed)
 {
     private const int InodesOfStep = 2000;
+    private const string Shared = "They share a container with copies that belong there.";
 
     private readonly ContentsArchive _contents = new(volume, first.Set.First, readsBack: true);
     private readonly ContainerStore _containers = new(replica);
@@ -34,6 +35,7 @@ internal sealed class SurplusCopies(
     // The containers, and the objects that other inodes use, which must stay.
     private readonly HashSet<string> _kept = new(StringComparer.Ordinal);
     private string? _obstacle;
+    private bool _hasShared;
 
     /// <summary>Deletes them, or in a dry run lists them.</summary>
     public async Task DropAsync(CancellationToken cancellationToken)
@@ -54,6 +56,8 @@ internal sealed class SurplusCopies(
         expiry.Result.KeepsSurplus |= _obstacle is not null;
         if (_obstacle is not null)
             expiry.Result.Remarks.Add($"Surplus copies stay in the store \"{replica.Label.Name}\". {_obstacle}");
+        else if (_hasShared)
+            expiry.Result.Remarks.Add($"Surplus copies stay in the store \"{replica.Label.Name}\". {Shared}");
     }
 
     private static void Refuse(CatalogueGap gap) => throw CatalogueCleaner.Refusal(gap);
@@ -91,9 +95,9 @@ internal sealed class SurplusCopies(
             .ToListAsync(end);
         var check = (await CopyCheck.BeginAsync(_contents, null, end)).SparingCold();
         check.Expect(copies.Select(one => one.Copy));
-        foreach (var (ino, copy, placement) in copies.Where(one => !_kept.Contains(one.Copy.Key)))
+        foreach (var (ino, copy, placement) in copies)
         {
-            if (!await HasAsync(copy, end))
+            if (!await HasAsync(copy, end) || _kept.Contains(copy.Key))
                 continue;
             string? obstacle = await FindNewRuleAsync(ino, copy, end)
                 ?? await FindObstacleAsync(check, copy, placement, end);
@@ -143,6 +147,7 @@ internal sealed class SurplusCopies(
     private async Task DropContainersAsync(CancellationToken end)
     {
         var dropped = new HashSet<string>(StringComparer.Ordinal);
+        _hasShared = _candidates.Any(one => one.Value && _kept.Contains(one.Key));
         foreach (string container in _candidates.Keys.Where(key => _candidates[key] && !_kept.Contains(key)))
         {
             // Readers get the first of these, so it goes last.
@@ -154,6 +159,8 @@ internal sealed class SurplusCopies(
                     : (await ContainerTransfer.FindIndexAsync(replica, key, end))?.Select(one => one.Origin!).ToList();
                 if (origins?.Exists(_kept.Contains) == false)
                     await DeleteAsync(key, [key, ContainerKey.IndexOf(key)], bytes, end);
+                else
+                    _hasShared = true;
             }
         }
     }

@@ -61,6 +61,28 @@ internal sealed class RuleHistories(World world, Node node)
         Require(!Has(Stores[0], old) && !Has(Stores[0], moved), "a version stays after the rule's period");
     }
 
+    public async Task ExcludeUntaggedAsync(bool isIncremental)
+    {
+        _node = _node with { CleansIncrementally = isIncremental };
+        var content = await ExcludeBeforeTagAsync("scratch/take");
+        await CleanDailyAsync(3);
+        Require(Has(Stores[0], content), "the copy of a file's current data has expired");
+        _ = Write("scratch/take");
+        await CleanDailyAsync(3);
+        Require(!Has(Stores[0], content), "the copy of an excluded file stays after its data has changed");
+    }
+
+    public async Task AbandonExcludedCopyAsync()
+    {
+        _ = await ExcludeBeforeTagAsync("scratch/take");
+        ulong ino = Volume.Find("scratch/take")!.Ino;
+        var line = ManualRecovery.ListRecords(Stores[0]).Select(record => record.Line).First(one => one.Ino == ino);
+        world.Damage(Stores[0], line.Copy.Key, Fault.Missing);
+        Require((await TryAsync("verify")).Prints("--accept-loss"), "the loss of a copy comes without advice");
+        _ = await TryAsync("verify", "--accept-loss");
+        await RunAsync("verify");
+    }
+
     public async Task DropAfterMoveAsync()
     {
         var (moved, master) = (Write("new/take"), Write("master/take"));
@@ -149,6 +171,15 @@ internal sealed class RuleHistories(World world, Node node)
         await RunAsync("verify");
     }
 
+    public async Task DropHalfOfContainerAsync()
+    {
+        await RunAsync("policy", "set", "one", "--pattern", "member", "--stores", "primary");
+        await RunAsync("run", "--once");
+        var drop = await RunAsync("clean", "--drop-surplus");
+        Require(Has(Stores[1], Volume.Find("small")!.Content!), "a store lacks its data");
+        Require(drop.Prints("share a container"), $"a surplus copy stays unreported: {drop}");
+    }
+
     public async Task DropBesideDamageAsync()
     {
         var file = Volume.Find("large")!;
@@ -231,6 +262,17 @@ internal sealed class RuleHistories(World world, Node node)
     {
         Files.Write(path, Applications.LargeBytes);
         return Volume.Find(path)!.Content!;
+    }
+
+    // A crash leaves the record of the copy, but not the file's tag.
+    private async Task<Content> ExcludeBeforeTagAsync(string path)
+    {
+        var content = Write(path);
+        await RunAsync("run", "--once");
+        Volume.Put(Volume.Find(path)! with { Tag = null });
+        await RunAsync("policy", "set", "scratch", "--folder", Node.PathOf("scratch"), "--copy", "no");
+        await RunAsync("run", "--once");
+        return content;
     }
 
     private async Task CleanDailyAsync(int days)
