@@ -13,11 +13,12 @@ namespace ScoutFs.Archiver.Catalogue;
 /// <remarks>An interrupted rebuild leaves no mark, so it can always be completed.</remarks>
 internal static class RebuildMark
 {
-    private const string InProgress = "in progress";
+    private const string InProgress = "in progress", Incomplete = "incomplete ";
 
-    /// <summary>Makes the volume's changes durable, and notes that the rebuild has finished.</summary>
+    /// <summary>Makes the volume's changes durable, and notes that the rebuild has ended. One that is not
+    /// complete may be repeated.</summary>
     public static async Task SetAsync(
-        IArchiveVolume volume, ArchiveView store, ulong number, CancellationToken cancellationToken)
+        IArchiveVolume volume, ArchiveView store, ulong number, bool isComplete, CancellationToken cancellationToken)
     {
         ulong committed = await volume.CommitAsync(cancellationToken);
 
@@ -28,21 +29,27 @@ internal static class RebuildMark
             .MaxAsync(cancellationToken: cancellationToken);
 
         // The note of a failure would be a later change, and forbid the repetition that it asks for.
-        store.Set.Failures.IsWorkDone = true;
-        await store.WriteDurablyAsync(KeyOf(number), seq.ToString(CultureInfo.InvariantCulture), cancellationToken);
+        store.Set.Failures.IsWorkDone |= isComplete;
+        await store.WriteDurablyAsync(KeyOf(number), $"{(isComplete ? "" : Incomplete)}{seq}", cancellationToken);
     }
 
     /// <summary>Notes that a rebuild is in progress.</summary>
     public static Task ClearAsync(ArchiveView store, ulong number, CancellationToken cancellationToken) =>
         store.WriteDurablyAsync(KeyOf(number), InProgress, cancellationToken);
 
-    /// <summary>Makes the volume's changes durable, and notes that a rebuild has ended but may be repeated.</summary>
-    public static async Task SetIncompleteAsync(
-        IArchiveVolume volume, ArchiveView store, ulong number, CancellationToken cancellationToken)
+    /// <summary>A seq by which a rebuild has made all its changes; 0: there was none. The greatest value: it has not
+    /// ended.</summary>
+    public static async Task<ulong> FindEndAsync(ArchiveView store, ulong number, CancellationToken cancellationToken)
     {
-        await volume.SyncAsync(cancellationToken);
-        await store.WriteDurablyAsync(KeyOf(number), "incomplete", cancellationToken);
+        string? text = await store.ReadTextAsync(KeyOf(number), cancellationToken);
+        return text == InProgress ? ulong.MaxValue
+            : ulong.TryParse(text?.Split(' ')[^1], CultureInfo.InvariantCulture, out ulong seq) ? seq
+            : 0;
     }
+
+    /// <summary>Whether a rebuild has begun to create files in a volume.</summary>
+    public static async Task<bool> ExistsAsync(ArchiveView store, ulong number, CancellationToken cancellationToken) =>
+        await store.FindLengthAsync(KeyOf(number), cancellationToken) is not null;
 
     /// <summary>Whether a rebuild is running or was interrupted.</summary>
     public static async Task<bool> IsInProgressAsync(

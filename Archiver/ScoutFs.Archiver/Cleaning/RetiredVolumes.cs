@@ -86,9 +86,7 @@ internal sealed class RetiredVolumes(IArchiveVolume volume, ArchiveView store, u
         {
             foreach (var one in store.Set.All)
             {
-                if (one.Fault is not null || await RebuildMark.IsInProgressAsync(one, heir, end)
-                    || await ArchivedUntil.ReadAsync(one, heir, end) == 0
-                    || await UnarchivedFiles.ReadAsync(one, heir, end) is not ([], 0))
+                if (one.Fault is not null || !await ArchivedUntil.CoversInheritanceAsync(one, heir, end))
                     return true;
             }
         }

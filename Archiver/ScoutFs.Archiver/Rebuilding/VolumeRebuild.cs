@@ -77,9 +77,7 @@ internal sealed class VolumeRebuild(IArchiveVolume volume, ArchiveView store, Ac
         if (IsJoining)
             return;
         await RestoreQuotaAsync(fsid, cancellationToken);
-        await (isRepeatable
-            ? RebuildMark.SetIncompleteAsync(volume, store, number, cancellationToken)
-            : RebuildMark.SetAsync(volume, store, number, cancellationToken));
+        await RebuildMark.SetAsync(volume, store, number, isComplete: !isRepeatable, cancellationToken);
         var losses = times.Apply(await catalogue.ListLossesAsync(cancellationToken));
         var periods = await coverage.Losses.ListAsync(cancellationToken);
         ulong position = await coverage.Losses.FindPositionAsync(cancellationToken);

@@ -9,6 +9,7 @@ using ScoutFs.Archiver.Deleting;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Retention;
+using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
@@ -178,21 +179,21 @@ internal sealed class RemovalPlanner(
         }
     }
 
-    // An heir that was never archived may use any copy, even one whose record has expired.
+    // An heir that is not fully archived may use any copy, even one whose record has expired.
     private async Task CheckInheritedAsync(ulong number, CancellationToken end)
     {
         var all = new UnionStore([.. remaining, .. leaving]);
         foreach (ulong heir in await Retirement.ListUsersAsync(all, number, end))
         {
             if (heir == _own || await Retirement.FindAsync(all, heir, end) is not null
-                || (await CatalogueReader.ListOnceAsync(all, heir, end)).Count > 0)
+                || await ArchivedUntil.CoversInheritanceAsync(all, heir, end))
                 continue;
             var lacking = await leaving.ToAsyncEnumerable()
                 .SelectMany(store => store.ListAsync(ObjectKind.Data.PrefixOf(number), end)).Select(found => found.Key)
                 .FirstOrDefaultAsync(async (key, token) => await Combined.FindLengthAsync(key, token) is null, end);
             if (lacking is not null)
             {
-                plan.Add($"The clone or rebuild {heir:x16} was never archived, and may need {lacking}, which the "
+                plan.Add($"The clone or rebuild {heir:x16} is not fully archived, and may need {lacking}, which the "
                     + $"remaining stores lack. Run its archiver, or \"scoutfs-archiver retire {heir:x16}\".");
             }
 

@@ -3,6 +3,7 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.StoreSets;
@@ -53,12 +54,13 @@ internal static class LocationChecks
     public static async Task RequireRebuildTargetAsync(
         IArchiveVolume volume, ArchiveView store, ulong lost, ulong target, CancellationToken cancellationToken)
     {
-        // Windows creates two folders on every drive.
+        // Windows creates two folders on every drive. A clone or a rollback is an heir too, but has no mark.
         if (await volume.ListDirectoryAsync(InodeState.RootIno, cancellationToken).AnyAsync(
                 entry => !OperatingSystem.IsWindows()
                     || entry.Name.ToUpperInvariant() is not ("SYSTEM VOLUME INFORMATION" or "$RECYCLE.BIN"),
                 cancellationToken)
-            && !await VolumeRecord.IsHeirAsync(store, lost, target, cancellationToken))
+            && !(await VolumeRecord.IsHeirAsync(store, lost, target, cancellationToken)
+                && await RebuildMark.ExistsAsync(store, target, cancellationToken)))
         {
             throw new NodeException(
                 $"The volume at {volume.MountPoint} is not empty. Nothing was changed. Rebuild into a new volume.");

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
@@ -26,6 +27,16 @@ internal static class ArchivedUntil
         // Older archivers wrote this object to a further store.
         string? text = await store.ReadTextAsync(StoreKeys.OfVolume(fsid) + "archived-until", cancellationToken);
         return long.TryParse(text, CultureInfo.InvariantCulture, out long copied) ? Math.Max(until, copied) : until;
+    }
+
+    /// <summary>Whether the records of an heir name every copy that it has inherited. Until then, it may need any copy
+    /// and any record of its origin.</summary>
+    public static async Task<bool> CoversInheritanceAsync(ArchiveView store, ulong heir, CancellationToken end)
+    {
+        // An archiver may have gone through the empty volume before the rebuild.
+        ulong rebuilt = await RebuildMark.FindEndAsync(store, heir, end);
+        return (rebuilt == 0 || (await MoverGroup.ReadAllAsync(store, heir, end)).Positions.FirstOpen() > rebuilt)
+            && await ReadAsync(store, heir, end) > 0 && await UnarchivedFiles.ReadAsync(store, heir, end) is ([], 0);
     }
 
     /// <summary>Runs the replication of a volume to a store, and notes there how far a successful one has come.

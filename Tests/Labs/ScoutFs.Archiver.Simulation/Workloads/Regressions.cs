@@ -24,7 +24,9 @@ internal sealed class Regressions(World world)
         ("removal-meets-damage", 2, one => one.RemoveBesideDamagedPartAsync()),
         ("removal-after-race", 2, one => one.RemoveAfterLateAnnouncementAsync()),
         ("removal-after-verify", 2, one => one.RemoveAfterNewRecordAsync()),
-        ("removal-beside-new-heir", 1, one => one.RemoveBesideNewHeirAsync()),
+        ("removal-beside-new-heir", 1, one => one.RemoveBesideNewHeirAsync(HeirRun.None)),
+        ("removal-beside-interrupted-heir", 1, one => one.RemoveBesideNewHeirAsync(HeirRun.Interrupted)),
+        ("removal-beside-early-heir", 1, one => one.RemoveBesideNewHeirAsync(HeirRun.BeforeRebuild)),
         ("undelete", 1, one => one.UndeleteAcrossCleaningAsync()),
         ("failed-file", 1, one => one.ArchiveIntoFullStoreAsync()),
         ("other-settings", 1, one => one.ShortenRetentionBesideServiceAsync()),
@@ -34,6 +36,7 @@ internal sealed class Regressions(World world)
         ("cleaning-with-an-early-clock", 1, one => one.CleanWithEarlyClockAsync()),
         ("stale-tag", 1, one => one.RecallWithStaleTagAsync()),
         ("dropped-member", 1, one => one.RollBackToDroppedMemberAsync()),
+        ("rebuild-into-rollback", 1, one => one.RebuildIntoRollbackAsync()),
         ("repair-on-full-store", 1, one => one.RepairOnFullStoreAsync()),
         ("inherited-copy", 2, one => one.VerifyInheritedCopyAsync()),
         ("rule-keeps", 2, one => one.Rules.KeepAsync(isIncremental: false)),
@@ -41,13 +44,24 @@ internal sealed class Regressions(World world)
         ("rule-not-yet-applied", 1, one => one.Rules.KeepUnvisitedAsync(isIncremental: false)),
         ("rule-not-yet-applied-incrementally", 2, one => one.Rules.KeepUnvisitedAsync(isIncremental: true)),
         ("rule-of-moved-folder", 2, one => one.Rules.DropAfterMoveAsync()),
+        ("rule-excludes-untagged", 1, one => one.Rules.ExcludeUntaggedAsync(isIncremental: false)),
+        ("rule-excludes-untagged-incrementally", 1, one => one.Rules.ExcludeUntaggedAsync(isIncremental: true)),
+        ("rule-excludes-lost-copy", 1, one => one.Rules.AbandonExcludedCopyAsync()),
         ("rule-shortened", 1, one => one.Rules.ShortenAsync()),
         ("rule-of-retired-volume", 1, one => one.Rules.RetireAsync()),
         ("rule-and-merges", 2, one => one.Rules.MergeAsync()),
+        ("rule-and-shared-container", 2, one => one.Rules.DropHalfOfContainerAsync()),
         ("rule-and-bad-copy", 2, one => one.Rules.DropBesideDamageAsync()),
         ("rule-and-removal", 3, one => one.Rules.RemoveFirstAsync()),
         ("rule-and-lost-store", 2, one => one.Rules.AbandonOnlyCopyAsync()),
     ];
+
+    private enum HeirRun
+    {
+        None,
+        Interrupted,
+        BeforeRebuild,
+    }
 
     private SimVolume Volume => world.Site.Volumes[0];
 
@@ -151,11 +165,23 @@ internal sealed class Regressions(World world)
         await ExpectAsync(0, new Request(_node, "init"));
     }
 
-    // Only the heir, which has no catalogue yet, uses the old copy.
-    private async Task RemoveBesideNewHeirAsync()
+    // Only the heir, whose catalogue does not show it yet, uses the old copy.
+    private async Task RemoveBesideNewHeirAsync(HeirRun run)
     {
         var heir = _node with { Volume = world.Site.AddVolume().Id };
+        if (run == HeirRun.BeforeRebuild)
+            await ExpectAsync(0, heir.RunOnce());
         await ExpectAsync(0, heir.Rebuild(Checkpoint.Take(world, Volume), isLatest: true));
+        if (run == HeirRun.Interrupted)
+        {
+            int count = Store.Objects.Keys.Count(ManualRecovery.IsPart);
+            world.Scheduler.InlinePercent = 0;
+            var service = world.Start(heir, ["run"]);
+            _ = await world.Scheduler.RunAsync(
+                TimeSpan.FromMinutes(1), () => Store.Objects.Keys.Count(ManualRecovery.IsPart) > count);
+            service.Job.Kill();
+        }
+
         Files.Write("large", Applications.LargeBytes);
         await ExpectAsync(0, _node.RunOnce());
         await world.PassAsync(TimeSpan.FromMinutes(1));
@@ -296,6 +322,21 @@ internal sealed class Regressions(World world)
         await ExpectAsync(0, _node.Clean("--trust-clock"));
         Volume.RollBack(snapshot);
         await ExpectAsync(0, _node.RunOnce());
+    }
+
+    // The volume is an heir of its earlier number, as the target of an interrupted rebuild is.
+    private async Task RebuildIntoRollbackAsync()
+    {
+        var snapshot = Volume.Copy(world.Scheduler, 0);
+        Files.Write("later", Applications.SmallBytes);
+        await ExpectAsync(0, _node.RunOnce());
+        Volume.RollBack(snapshot);
+        Files.Remove("small");
+        await ExpectAsync(0, _node.RunOnce());
+        string[] rebuild = ["rebuild", Node.PathOf(""), "--from", $"{Volume.Fsid:x16}"];
+        var command = await new Request(_node, rebuild) { MayFail = true }.RunAsync(world);
+        if (!command.Prints("is not empty") || Volume.Find("small") is not null)
+            throw new ViolationException("a rebuild changes a volume that is in use", $"{command}");
     }
 
     private async Task RepairOnFullStoreAsync()

@@ -116,7 +116,7 @@ internal sealed class StoreSteps(World world, SeededRun run)
 
     // No step retires the volume of a failed rebuild.
     private bool NeedsRetirement(Invocation refusal) =>
-        refusal.Prints("was never archived") && world.Guarantees.Destroyed.Count > 0;
+        refusal.Prints("is not fully archived") && world.Guarantees.Destroyed.Count > 0;
 
     // Returns the command that has objected. Otherwise the store is erased, which must lose nothing.
     private async Task<Invocation?> TryRemoveAsync(Node node, SimStore store)

@@ -17,7 +17,7 @@ internal sealed class RebuildMarkTests
         var archive = new SimulatedArchive();
         archive.Volume.Write(10, "restored", [1]);
         Assert.That(await IsUsedAsync(), Is.False);
-        await RebuildMark.SetAsync(archive.Volume, archive.Store, 7, None);
+        await RebuildMark.SetAsync(archive.Volume, archive.Store, 7, isComplete: true, None);
         Assert.That(await IsUsedAsync(), Is.False);
 
         // An interrupted repetition is not use.
@@ -25,7 +25,7 @@ internal sealed class RebuildMarkTests
         archive.Volume.TouchRoot();
         Assert.That(await IsUsedAsync(), Is.False);
 
-        await RebuildMark.SetAsync(archive.Volume, archive.Store, 7, None);
+        await RebuildMark.SetAsync(archive.Volume, archive.Store, 7, isComplete: true, None);
         archive.Volume.Rename(10, "renamed");
         Assert.That(await IsUsedAsync());
 

@@ -2,6 +2,7 @@ using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Tests.Simulated;
@@ -31,6 +32,8 @@ internal sealed class LocationChecksTests
         await VolumeRecord.AddHeirAsync(store, 1, 3, CancellationToken.None);
         await Assert.ThatAsync(RequireAsync, Throws.Exception.With.Message.Contain("is not empty"));
         await VolumeRecord.AddHeirAsync(store, 1, 2, CancellationToken.None);
+        await Assert.ThatAsync(RequireAsync, Throws.Exception.With.Message.Contain("is not empty"), "a clone");
+        await RebuildMark.ClearAsync(store, 2, CancellationToken.None);
         await RequireAsync();
 
         Task RequireAsync() =>
