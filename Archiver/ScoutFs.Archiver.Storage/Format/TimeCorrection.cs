@@ -33,6 +33,7 @@ internal sealed class TimeCorrection
             if (entry.Time > now + Tolerance || entry.Time < _times.LastOrDefault() - Tolerance)
             {
                 _ = _disturbed.Add(_times.Count);
+                LastAhead = Math.Max(LastAhead, entry.Time > now + Tolerance ? entry.Time : 0);
                 continue;
             }
 
@@ -40,6 +41,10 @@ internal sealed class TimeCorrection
             _seqs.Add(Math.Max(entry.Seq, _seqs.LastOrDefault()));
         }
     }
+
+    /// <summary>The latest reading that is in the future; 0: none is. It is right if this host's clock has gone back.
+    /// </summary>
+    public long LastAhead { get; }
 
     /// <summary>The records of an inode with plausible times.</summary>
     public IReadOnlyList<InodeRecord> Apply(IReadOnlyList<InodeRecord> records) =>

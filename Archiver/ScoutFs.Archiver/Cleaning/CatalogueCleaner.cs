@@ -163,10 +163,6 @@ internal sealed class CatalogueCleaner(
             Now = now,
             Times = new TimeCorrection(clock, now.Time),
             Limit = TrustsClock ? limit with { Seq = ulong.MaxValue } : limit,
-
-            // Without a retention period, even a clock that has gone back lets records expire.
-            MinEnd = retention.Period > TimeSpan.Zero || TrustsClock ? 0 : clock.Entries.Select(entry => entry.Time)
-                .Where(seen => seen > now.Time + ClockLog.ToleranceSeconds).DefaultIfEmpty().Max(),
             Rules = rules,
             Result = result,
             ReportDamage = message => _damagedContainers.Add(message),

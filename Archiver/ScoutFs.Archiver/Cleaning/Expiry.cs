@@ -47,9 +47,6 @@ internal sealed class Expiry(IArchiveVolume volume, ArchiveView store, ulong fsi
     /// <summary>Where the retention period begins.</summary>
     public required RetentionLimit Limit { get; init; }
 
-    /// <summary>No dropped record has ended before this time, whatever the next record says.</summary>
-    public long MinEnd { get; init; }
-
     /// <summary>The longer periods.</summary>
     public required RuleRetention Rules { get; init; }
 
@@ -136,7 +133,7 @@ internal sealed class Expiry(IArchiveVolume volume, ArchiveView store, ulong fsi
             if (kept < history.Kept.Count && ReferenceEquals(history.Kept[kept], all[i - 1]))
                 kept++;
             else
-                _historyStart = Math.Max(Math.Max(_historyStart, MinEnd), Times.Apply([all[i]])[0].Time);
+                _historyStart = Math.Max(_historyStart, TimeOf(all[i]));
         }
 
         Result.ExpiredCount += history.Dropped.Count;
@@ -206,6 +203,10 @@ internal sealed class Expiry(IArchiveVolume volume, ArchiveView store, ulong fsi
 
     private static bool ForgetsCopy(IReadOnlyList<InodeRecord> all, InodeHistory history) =>
         history.Kept.Count < all.Count && CopiesOf(all).Except(CopiesOf(history.Kept)).Any();
+
+    // Without a retention period, even a clock that has gone back lets records expire.
+    private long TimeOf(InodeRecord record) =>
+        Math.Max(Times.Apply([record])[0].Time, Limit.Time == Now.Time && !Rules.TrustsClock ? Times.LastAhead : 0);
 
     private InodeHistory SelectByClock(IReadOnlyList<InodeRecord> records) => InodeHistory.Of(
         records, Limit with { Seq = ulong.MaxValue }, one => Rules.LimitOf(one) with { Seq = ulong.MaxValue });

@@ -23,11 +23,14 @@ internal sealed class ListOutput(
 
     // Guarded by _mutex.
     private readonly List<(string Text, bool IsFailure)> _messages = [];
+    private readonly HashSet<string> _warnings = [];
     private long _count;
-    private bool _hasDoubt;
 
     // Set before the work begins.
     private Action<string> _print = Console.WriteLine;
+
+    /// <summary>Returns the warning for a result, if any. Each warning is shown once.</summary>
+    public Func<FileResult, string?>? Warn { get; init; }
 
     /// <inheritdoc/>
     public MoverReport Report => field ??= new MoverReport(time, Note);
@@ -76,9 +79,8 @@ internal sealed class ListOutput(
                 _print(row);
             }
 
-            if (result.State is { IsInDoubt: true } && !_hasDoubt)
-                _messages.Add((ArchiveState.Doubt, false));
-            _hasDoubt |= result.State is { IsInDoubt: true };
+            if (Warn?.Invoke(result) is { } warning && _warnings.Add(warning))
+                _messages.Add((warning, false));
             if (result.Outcome != FileOutcome.Failed)
                 return;
             FailedCount++;

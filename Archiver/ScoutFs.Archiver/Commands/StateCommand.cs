@@ -40,9 +40,11 @@ internal static class StateCommand
         });
 
         ListOutput OutputOf(ParseResult parse) => parse.GetValue(json)
-            ? new(host.Time, header: null, FormatJson)
-            : new(host.Time, RowOf("STATE", "ARCHIVED", "PINNED", "SIZE", "PATH"), Format);
+            ? new(host.Time, header: null, FormatJson) { Warn = Warn }
+            : new(host.Time, RowOf("STATE", "ARCHIVED", "PINNED", "SIZE", "PATH"), Format) { Warn = Warn };
     }
+
+    private static string? Warn(FileResult result) => result.State is { IsInDoubt: true } ? ArchiveState.Doubt : null;
 
     private static IEnumerable<string> Format(NamedFile file, ulong size, FileResult result) =>
         result.State is var (place, isPinned, isArchived)

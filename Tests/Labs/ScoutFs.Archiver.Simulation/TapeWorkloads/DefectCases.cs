@@ -44,6 +44,14 @@ internal sealed class DefectCases(TapeAdministrator admin) : TapeHistory(admin)
 
     private static TapeCase Case(string name, Func<DefectCases, Task> run) => new(name, admin => run(new(admin)));
 
+    private async Task SucceedUnblamedAsync(string line)
+    {
+        if (line == "tape flush")
+            _ = await QueueAsync();
+        _ = await ExpectAsync(0, line);
+        await RequireUnblamedAsync();
+    }
+
     private async Task RequireUnblamedAsync()
     {
         var list = await ExpectAsync(0, "tape list");
@@ -58,10 +66,7 @@ internal sealed class DefectCases(TapeAdministrator admin) : TapeHistory(admin)
         await BeginAsync(new() { DriveCount = 2 });
         var broken = Loaded;
         broken.Defect = defect;
-        if (line == "tape flush")
-            _ = await QueueAsync();
-        _ = await ExpectAsync(0, line);
-        await RequireUnblamedAsync();
+        await SucceedUnblamedAsync(line);
         bool isHarmless = defect == Defect.TooOld || (defect == Defect.WritesNothing && line != "tape flush");
         if (!isHarmless)
             _ = await ExpectAsync(1, "status", $"The drive {broken.Path} has failed");
@@ -74,10 +79,7 @@ internal sealed class DefectCases(TapeAdministrator admin) : TapeHistory(admin)
         await BeginAsync(new() { DriveCount = 8 });
         foreach (var drive in Room.Drives.Except([Room.Drives.Last(one => one != Loaded)]))
             drive.Defect = defect;
-        if (line == "tape flush")
-            _ = await QueueAsync();
-        _ = await ExpectAsync(0, line);
-        await RequireUnblamedAsync();
+        await SucceedUnblamedAsync(line);
         await EndAsync();
     }
 
