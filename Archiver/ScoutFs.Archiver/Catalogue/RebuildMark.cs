@@ -10,7 +10,7 @@ namespace ScoutFs.Archiver.Catalogue;
 
 /// <summary>The seq at which a rebuild finished. Any later change means that the volume is in use, where another
 /// rebuild would bring back deleted files and reset directories.</summary>
-/// <remarks>An interrupted rebuild leaves no mark, so it can always be completed.</remarks>
+/// <remarks>The mark of an interrupted rebuild has no seq, so that rebuild can always be completed.</remarks>
 internal static class RebuildMark
 {
     private const string InProgress = "in progress", Incomplete = "incomplete ";
