@@ -87,8 +87,9 @@ internal static class RetentionCommand
             TrustsClock = true,
         };
         var result = await CleanCommand.ShowAsync(cleaner, epoch.Number, isDry: true, cancellationToken);
-        string effect = $"{result.ExpiredCount} copies of the volume {epoch.Number:x16} expire, which frees "
-            + $"{ByteText.Of(result.BytesForgotten)}. {result.DeletedCount} newly deleted files follow later.";
+        string effect = $"{result.ExpiredCount} copies of the volume {epoch.Number:x16} expire. The next cleaning "
+            + $"frees {ByteText.Of(result.BytesForgotten)} in all. {result.DeletedCount} newly deleted files follow "
+            + "later.";
         Console.WriteLine(effect);
         return $"Shortened: {effect}";
     }

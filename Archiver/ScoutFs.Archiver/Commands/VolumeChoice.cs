@@ -21,7 +21,8 @@ internal static class VolumeChoice
     public static async Task<ulong> ChooseAsync(
         ArchiveView store, ulong own, string? wanted, CancellationToken cancellationToken)
     {
-        var others = await (await VolumeRecord.ListAsync(store, cancellationToken)).ToAsyncEnumerable()
+        var all = await VolumeRecord.ListAsync(store, cancellationToken);
+        var others = await all.ToAsyncEnumerable()
             .Where(async (one, end) => one.Number != own && !await Retirement.HasExpiredAsync(store, one.Number, end))
             .ToListAsync(cancellationToken);
         if (wanted is null && others is [var only])
@@ -32,6 +33,14 @@ internal static class VolumeChoice
             && number != own && (others.Exists(one => one.Number == number)
                 || await store.ListAsync(StoreKeys.OfVolume(number), cancellationToken).AnyAsync(cancellationToken)))
             return number;
+        if (number == own || (wanted is null && others.Count == 0 && all.Any(one => one.Number == own)))
+        {
+            throw new NodeException(
+                $"The target is the archived volume {own:x16} itself. Nothing was changed. Rebuild into a new volume, "
+                + "or get files back with \"scoutfs-archiver restore\".",
+                ExitCodes.Usage);
+        }
+
         throw new NodeException(
             others.Count == 0
                 ? "The archive's index lists no other volume to rebuild from. If its folder \"volumes\" has one, give "
