@@ -44,6 +44,10 @@ internal sealed record MoverRecord
     /// <summary>Changes before this time are archived or failed, in seconds since 1970; 0: unknown.</summary>
     public long ArchivedUntil { get; init; }
 
+    /// <summary>In the record of a further store: it has all changes up to this seq; 0: unknown. Its
+    /// <see cref="Positions"/> are 0, so that the movers examine every file if it becomes the first.</summary>
+    public ulong ReplicatedSeq { get; init; }
+
     /// <summary>How many files could not be archived.</summary>
     public int FailedCount { get; init; }
 

@@ -1,3 +1,4 @@
+using System;
 using System.Globalization;
 using System.Linq;
 using System.Threading;
@@ -10,10 +11,34 @@ namespace ScoutFs.Archiver.Catalogue;
 
 /// <summary>The seq at which a rebuild finished. Any later change means that the volume is in use, where another
 /// rebuild would bring back deleted files and reset directories.</summary>
-/// <remarks>The mark of an interrupted rebuild has no seq, so that rebuild can always be completed.</remarks>
+/// <remarks>The mark of an interrupted rebuild has no seq, so that rebuild can always be completed. Notes on the volume
+/// say what it is rebuilt from, and that it is unfinished, so that both go with a clone or a snapshot.</remarks>
 internal static class RebuildMark
 {
+    /// <summary>The prefix of the notes that a rebuild removes when it has created all files.</summary>
+    public const string NotePrefix = "rebuild.";
+
     private const string InProgress = "in progress", Incomplete = "incomplete ";
+    private const string UnfinishedNote = NotePrefix + "unfinished", OriginPrefix = "origin.";
+
+    /// <summary>Notes that a rebuild of a volume's state at a time begins, before it creates any file.</summary>
+    public static async Task BeginAsync(
+        IArchiveVolume volume, ArchiveView store, ulong number, (ulong Fsid, long Time) origin, CancellationToken end)
+    {
+        await ClearAsync(store, number, end);
+        string note = $"{OriginPrefix}{origin.Fsid:x16}.{origin.Time}";
+        var others = (await volume.ListNotesAsync(end)).Where(old => old != note && ParseOrigin(old) is not null);
+        await volume.ChangeNotesAsync(note, others, end);
+        await volume.ChangeNotesAsync(UnfinishedNote, [], end);
+    }
+
+    /// <summary>What a volume was rebuilt from; null: it was not, or by a version before 1.3.2.</summary>
+    public static async Task<(ulong Fsid, long Time)?> FindOriginAsync(IArchiveVolume volume, CancellationToken end) =>
+        (await volume.ListNotesAsync(end)).Select(ParseOrigin).FirstOrDefault(origin => origin is not null);
+
+    /// <summary>Whether a volume has only a part of the files of a rebuild, whatever its number is now.</summary>
+    public static async Task<bool> IsUnfinishedAsync(IArchiveVolume volume, CancellationToken end) =>
+        (await volume.ListNotesAsync(end)).Contains(UnfinishedNote);
 
     /// <summary>Makes the volume's changes durable, and notes that the rebuild has ended. One that is not
     /// complete may be repeated.</summary>
@@ -67,6 +92,13 @@ internal static class RebuildMark
         return await volume.ListChangesFromAsync(seq + 1, committed, cancellationToken)
             .AnyAsync(change => change.Seq > seq, cancellationToken);
     }
+
+    private static (ulong Fsid, long Time)? ParseOrigin(string note) =>
+        note.StartsWith(OriginPrefix, StringComparison.Ordinal) && note.Split('.') is [_, var first, var second]
+        && ulong.TryParse(first, NumberStyles.AllowHexSpecifier, provider: null, out ulong fsid)
+        && long.TryParse(second, CultureInfo.InvariantCulture, out long time)
+            ? (fsid, time)
+            : null;
 
     private static string KeyOf(ulong number) => StoreKeys.OfVolume(number) + "rebuilt";
 }

@@ -40,12 +40,12 @@ internal sealed class RetiredVolumes(IArchiveVolume volume, ArchiveView store, u
                 last = _retired.GetValueOrDefault(last.By, last);
             var limit = await expiry.Rules.ExtendAsync(expiry.Limit, number, cancellationToken);
             bool isDue = own.Time == 0 || (Math.Max(own.Time, last.Time) < limit.Time && last.Seq <= limit.Seq);
-            if (last.By != fsid || !isDue || await IsNeededAsync(number, cancellationToken))
+            string? reason = last.By != fsid ? $"{last.By:x16} cleans it"
+                : !isDue ? $"its retention period began at {ClockLog.TextOf(last.Time)}"
+                : await FindNeedAsync(number, cancellationToken);
+            if (reason is not null)
             {
-                expiry.Result.Remarks.Add(
-                    $"The retired volume {number:x16} stays: " + (last.By != fsid ? $"{last.By:x16} cleans it."
-                        : !isDue ? $"its retention period began at {ClockLog.TextOf(last.Time)}."
-                        : "a restore reads it, or an heir is not yet fully archived in every store."));
+                expiry.Result.Remarks.Add($"The retired volume {number:x16} stays: {reason}.");
                 continue;
             }
 
@@ -80,18 +80,25 @@ internal sealed class RetiredVolumes(IArchiveVolume volume, ArchiveView store, u
         expiry.Result.Remarks.Add($"{fact} If that no longer exists, run \"scoutfs-archiver retire {number:x16}\".");
 
     // Until every store has all files of an heir, only this catalogue could rebuild them there.
-    private async Task<bool> IsNeededAsync(ulong number, CancellationToken end)
+    private async Task<string?> FindNeedAsync(ulong number, CancellationToken end)
     {
+        var all = new UnionStore(store.Set.All);
         foreach (ulong heir in (await Retirement.ListUsersAsync(store, number, end)).Except(_retired.Keys))
         {
+            if (store.Set.All.FirstOrDefault(one => one.Fault is not null) is { } down)
+                return $"the store \"{down.Label.Name}\" is unavailable";
+            if (await RebuildMark.IsInProgressAsync(all, heir, end)
+                || (heir == fsid && await RebuildMark.IsUnfinishedAsync(volume, end)))
+                return $"the rebuild of {heir:x16} has not finished";
             foreach (var one in store.Set.All)
             {
-                if (one.Fault is not null || !await ArchivedUntil.CoversInheritanceAsync(one, heir, end))
-                    return true;
+                if (!await ArchivedUntil.CoversInheritanceAsync(one, all, heir, end))
+                    return $"its clone or rebuild {heir:x16} is not yet fully archived in \"{one.Label.Name}\"";
             }
         }
 
-        return (await RestoreLease.ListAsync(store, number, end)).Any(lease => lease.Until > expiry.Now.Time);
+        var leases = await RestoreLease.ListAsync(store, number, end);
+        return leases.Any(lease => lease.Until > expiry.Now.Time) ? "a restore reads it" : null;
     }
 
     private async Task CollectAsync(ulong number, UsedCopies used, ArchiveView? replica, CancellationToken end)

@@ -51,15 +51,8 @@ internal static class RebuildCommand
         var epoch = await VolumeEpoch.FindAsync(session.Volume, store, cancellationToken);
         ulong number = epoch.Number;
         ulong fsid = await VolumeChoice.ChooseAsync(store, number, lost, cancellationToken);
-        await LocationChecks.RequireRebuildTargetAsync(
-            session.Volume, store, fsid, number, cancellationToken);
-        if (await RebuildMark.IsUsedSinceAsync(session.Volume, store, number, cancellationToken))
-        {
-            throw new NodeException(
-                $"The volume at {session.Volume.MountPoint} was rebuilt and has been in use since. Nothing was "
-                + "changed. Rebuild into a new volume.");
-        }
-
+        long time = at ?? long.MaxValue;
+        await LocationChecks.RequireRebuildTargetAsync(session.Volume, store, (fsid, time), number, cancellationToken);
         await epoch.RecordDisksAsync(cancellationToken);
         VolumeRebuild? rebuild = null;
         var progress = new RebuildProgress(session.Time);
@@ -72,7 +65,6 @@ internal static class RebuildCommand
                     IsJoining = isJoining,
                     Progress = progress,
                 };
-                long time = at ?? long.MaxValue;
                 await rebuild.RunAsync(fsid, number, time, session.Settings.Archive.ParallelCount, cancellationToken);
             },
             () => progress.Activity);
@@ -93,6 +85,14 @@ internal static class RebuildCommand
     // Archivers of earlier formats did not record their progress in every store, and an upgrade does not add it.
     private static async Task<bool> HasHadFullPassAsync(DeferredObjects store, ulong fsid, CancellationToken end)
     {
+        if (await RebuildMark.IsInProgressAsync(store, fsid, end))
+        {
+            await Console.Error.WriteLineAsync(
+                $"Any number of files may be missing: volume {fsid:x16} was itself a rebuild that had not finished. "
+                + "Rebuild its origin too, with --from, into another volume.");
+            return false;
+        }
+
         long until = await ArchivedUntil.ReadAsync(store, fsid, end);
         if (until > 0)
         {

@@ -16,7 +16,10 @@ internal sealed class StoreRemoval
     private long _count;
 
     /// <summary>The stores that may leave only if nothing is lost.</summary>
-    public IReadOnlyList<string> Guarded { get; init; } = [];
+    public IReadOnlyList<string> Guarded { get; set; } = [];
+
+    /// <summary>Those that are guarded once an offline file of the mounted volume is found to need them.</summary>
+    public IReadOnlyList<string> GuardedForOffline { get; init; } = [];
 
     /// <summary>The leaving stores that archivers with the old configuration must stop using.</summary>
     public IReadOnlyList<ArchiveStore> Fenced { get; init; } = [];

@@ -112,7 +112,8 @@ internal sealed class StatusReader(IArchiveVolume volume, ArchiveView store, Tim
             Losses = await new LostHistory(store, life.Number).ListCurrentAsync(null, cancellationToken),
             Failures = await store.Set.Failures.ListAsync(volume, cancellationToken),
             PoliciesDiffer = alive.Select(name => movers[name].Policies).OfType<string>().Distinct().Count() > 1,
-            IsRebuilding = await RebuildMark.IsInProgressAsync(store, life.Number, cancellationToken),
+            IsRebuilding = await RebuildMark.IsInProgressAsync(store, life.Number, cancellationToken)
+                || await RebuildMark.IsUnfinishedAsync(volume, cancellationToken),
             Stores = await StoreHealth.ReadAsync(store.Set, life.Number, time, cancellationToken),
             Scrub = await ScrubState.ReadAsync(store, life.Number, cancellationToken),
             Clones = await Divergence.ListProblemsAsync(store, space.Fsid, life, time, cancellationToken),

@@ -6,6 +6,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
@@ -153,7 +154,13 @@ internal sealed class VolumeEpoch
 
         // A read-only snapshot fails before this, and so does not stop the cleaning of its original.
         if (Earlier is { } earlier)
+        {
             await VolumeRecord.EnsureHeirAsync(_store, earlier, Number, cancellationToken);
+            if (await RebuildMark.IsUnfinishedAsync(_volume, cancellationToken)
+                && !await RebuildMark.ExistsAsync(_store, Number, cancellationToken))
+                await RebuildMark.ClearAsync(_store, Number, cancellationToken);
+        }
+
         await RecordDisksAsync(cancellationToken);
     }
 

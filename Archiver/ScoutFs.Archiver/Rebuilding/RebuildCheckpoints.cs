@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Rebuilding;
@@ -18,7 +19,7 @@ internal sealed class RebuildCheckpoints(IArchiveVolume volume, RebuildPlan plan
     /// <summary>The step that gives its directories their attributes.</summary>
     public const string Described = "d";
 
-    private const string Prefix = "rebuild.";
+    private const string Prefix = RebuildMark.NotePrefix;
 
     /// <summary>The slices that have finished a step, each with the number of its files that are empty for lack of a
     /// copy.</summary>

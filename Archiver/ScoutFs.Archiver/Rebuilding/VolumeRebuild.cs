@@ -73,7 +73,7 @@ internal sealed class VolumeRebuild(IArchiveVolume volume, ArchiveView store, Ac
         // A file without names was open when it was deleted.
         var states = ReadAsync().Select(records => InodeHistory.At(records, time)).OfType<InodeRecord>()
             .Where(record => record.Links.Count > 0 || record.ToState().IsDirectory);
-        bool isRepeatable = await CreateAsync(fsid, number, states, parallelCount, cancellationToken);
+        bool isRepeatable = await CreateAsync(fsid, number, time, states, parallelCount, cancellationToken);
         if (IsJoining)
             return;
         await RestoreQuotaAsync(fsid, cancellationToken);
@@ -129,7 +129,12 @@ internal sealed class VolumeRebuild(IArchiveVolume volume, ArchiveView store, Ac
 
     // Returns whether something failed that another run may complete.
     private async Task<bool> CreateAsync(
-        ulong fsid, ulong number, IAsyncEnumerable<InodeRecord> states, int parallelCount, CancellationToken end)
+        ulong fsid,
+        ulong number,
+        long time,
+        IAsyncEnumerable<InodeRecord> states,
+        int parallelCount,
+        CancellationToken end)
     {
         using var plan = new RebuildPlan(fsid, SliceInodes);
         using var tree = new RebuildTree(volume, Result, report);
@@ -147,7 +152,7 @@ internal sealed class VolumeRebuild(IArchiveVolume volume, ArchiveView store, Ac
         }
         else
         {
-            await RebuildMark.ClearAsync(store, number, end);
+            await RebuildMark.BeginAsync(volume, store, number, (fsid, time), end);
             await tree.PlaceTwinsAsync(end);
             await sharing.LeadAsync(slice => slices.CreateAsync(slice, end), end);
             await slices.FinishAsync(end);

@@ -67,7 +67,7 @@ internal sealed class RemovalPlanner(
 
         await Task.WhenAll(remaining.Select(store => store.Set.SaveEvidenceAsync(end)));
         if (_rescuedCount > 0)
-            plan.Notices.Add($"{_rescuedCount} bad copies in {Receiver.Name} were repaired from the old store.");
+            plan.Notices.Add($"{Receiver.Name} got {_rescuedCount} missing or bad copies from the old store.");
 
         // "status" must show the damage, whether or not the plan is refused.
         if (_hasBadCopies && plan.Guarded.Count > 0)
@@ -186,7 +186,7 @@ internal sealed class RemovalPlanner(
         foreach (ulong heir in await Retirement.ListUsersAsync(all, number, end))
         {
             if (heir == _own || await Retirement.FindAsync(all, heir, end) is not null
-                || await ArchivedUntil.CoversInheritanceAsync(all, heir, end))
+                || await ArchivedUntil.CoversInheritanceAsync(all, all, heir, end))
                 continue;
             var lacking = await leaving.ToAsyncEnumerable()
                 .SelectMany(store => store.ListAsync(ObjectKind.Data.PrefixOf(number), end)).Select(found => found.Key)
@@ -222,6 +222,8 @@ internal sealed class RemovalPlanner(
                 continue;
             bool isOffline = number == _own && await volume!.PeekEachAsync([ino], null, end) is [var file]
                 && file.Inode.OfflineBlocks > 0 && OfflineCopy.Of(file) == copy;
+            if (isOffline)
+                plan.Guarded = plan.GuardedForOffline;
             string subject = isOffline ? $"{await volume!.NameAsync(ino, end)} is offline"
                 : $"Version {ino}.{copy.Version} of \"{name}\" in volume {number:x16} has not expired";
             plan.Add($"{subject}, and none of the available stores has its data in a copy that counts. {fault}");

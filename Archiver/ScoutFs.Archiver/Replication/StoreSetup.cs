@@ -149,9 +149,11 @@ internal sealed class StoreSetup(
             return _plan = new StoreRemoval { Mistakes = mistakes };
 
         string[] unread = [.. names.Except(leaving.Select(store => store.Label.Name))];
+        string[] guarded = [.. names.Except(abandoned).Except(unread.Intersect(Leaving.Replaced))];
         var plan = new StoreRemoval
         {
-            Guarded = [.. names.Except(abandoned).Except(isArchived ? unread.Intersect(Leaving.Replaced) : unread)],
+            Guarded = isArchived ? guarded : [.. guarded.Except(unread)],
+            GuardedForOffline = guarded,
             Fenced = isArchived && Leaving.IsSameVolume ? leaving : [],
             Mistakes = mistakes,
         };

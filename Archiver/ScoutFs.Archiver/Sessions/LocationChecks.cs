@@ -50,21 +50,36 @@ internal static class LocationChecks
             throw new NodeException($"The key file {file} is {place}. Choose another place.", ExitCodes.Usage);
     }
 
-    /// <summary>Refuses a volume that has files, unless an earlier rebuild from the same volume made them.</summary>
+    /// <summary>Refuses a volume that has files, unless a rebuild of the same state made them, and the volume has not
+    /// been in use since that finished.</summary>
     public static async Task RequireRebuildTargetAsync(
-        IArchiveVolume volume, ArchiveView store, ulong lost, ulong target, CancellationToken cancellationToken)
+        IArchiveVolume volume, ArchiveView store, (ulong Fsid, long Time) lost, ulong target, CancellationToken end)
     {
-        // Windows creates two folders on every drive. A clone or a rollback is an heir too, but has no mark.
-        if (await volume.ListDirectoryAsync(InodeState.RootIno, cancellationToken).AnyAsync(
-                entry => !OperatingSystem.IsWindows()
-                    || entry.Name.ToUpperInvariant() is not ("SYSTEM VOLUME INFORMATION" or "$RECYCLE.BIN"),
-                cancellationToken)
-            && !(await VolumeRecord.IsHeirAsync(store, lost, target, cancellationToken)
-                && await RebuildMark.ExistsAsync(store, target, cancellationToken)))
+        // Windows creates two folders on every drive.
+        bool hasFiles = await volume.ListDirectoryAsync(InodeState.RootIno, end).AnyAsync(
+            entry => !OperatingSystem.IsWindows()
+                || entry.Name.ToUpperInvariant() is not ("SYSTEM VOLUME INFORMATION" or "$RECYCLE.BIN"),
+            end);
+        if (!await RebuildMark.IsUnfinishedAsync(volume, end))
         {
-            throw new NodeException(
-                $"The volume at {volume.MountPoint} is not empty. Nothing was changed. Rebuild into a new volume.");
+            // A clone or a rollback is an heir too, but has no mark.
+            if (hasFiles && !(await VolumeRecord.IsHeirAsync(store, lost.Fsid, target, end)
+                && await RebuildMark.ExistsAsync(store, target, end)))
+                throw Refuse("is not empty", "Rebuild into a new volume.");
+            if (await RebuildMark.IsUsedSinceAsync(volume, store, target, end))
+                throw Refuse("was rebuilt and has been in use since", "Rebuild into a new volume.");
         }
+
+        if (hasFiles && await RebuildMark.FindOriginAsync(volume, end) is var (fsid, time) && (fsid, time) != lost)
+        {
+            string at = time == long.MaxValue ? "and without --at" : $"--at {ClockLog.TextOf(time)}";
+            throw Refuse(
+                "has files of another rebuild",
+                $"Repeat that one, with --from {fsid:x16} {at}, or rebuild into a new volume.");
+        }
+
+        NodeException Refuse(string fact, string advice) =>
+            new($"The volume at {volume.MountPoint} {fact}. Nothing was changed. {advice}");
     }
 
     private static bool IsBelow(string path, string directory) =>

@@ -29,13 +29,14 @@ internal static class ArchivedUntil
         return long.TryParse(text, CultureInfo.InvariantCulture, out long copied) ? Math.Max(until, copied) : until;
     }
 
-    /// <summary>Whether the records of an heir name every copy that it has inherited. Until then, it may need any copy
-    /// and any record of its origin.</summary>
-    public static async Task<bool> CoversInheritanceAsync(ArchiveView store, ulong heir, CancellationToken end)
+    /// <summary>Whether the records of an heir in one of all stores name every copy that it has inherited. Until then,
+    /// it may need any copy and any record of its origin.</summary>
+    public static async Task<bool> CoversInheritanceAsync(
+        ArchiveView store, UnionStore all, ulong heir, CancellationToken end)
     {
         // An archiver may have gone through the empty volume before the rebuild.
-        ulong rebuilt = await RebuildMark.FindEndAsync(store, heir, end);
-        return (rebuilt == 0 || (await MoverGroup.ReadAllAsync(store, heir, end)).Positions.FirstOpen() > rebuilt)
+        ulong rebuilt = await RebuildMark.FindEndAsync(all, heir, end);
+        return (rebuilt == 0 || await ReadSeqAsync(store, heir, end) >= rebuilt)
             && await ReadAsync(store, heir, end) > 0 && await UnarchivedFiles.ReadAsync(store, heir, end) is ([], 0);
     }
 
@@ -45,6 +46,7 @@ internal static class ArchivedUntil
         ArchiveStore replica, ulong fsid, Func<Task<bool>> replicate, CancellationToken cancellationToken)
     {
         long until = await ReadAsync(replica.Set.First, fsid, cancellationToken);
+        ulong seq = await ReadSeqAsync(replica.Set.First, fsid, cancellationToken);
         var unarchived = await UnarchivedFiles.ReadAsync(replica.Set.First, fsid, cancellationToken);
         if (!await replicate())
             return false;
@@ -55,6 +57,7 @@ internal static class ArchivedUntil
             HasEnded = true,
             Time = Math.Max(1, until),
             ArchivedUntil = until,
+            ReplicatedSeq = seq,
             Failed = unarchived.Listed,
             FailedCount = unarchived.Listed.Count + unarchived.UnlistedCount,
         };
@@ -63,5 +66,12 @@ internal static class ArchivedUntil
         if (await replica.ReadTextAsync(key, cancellationToken) != text)
             await replica.WriteTextAsync(key, text, cancellationToken);
         return true;
+    }
+
+    // The seq up to which a store has all changes.
+    private static async Task<ulong> ReadSeqAsync(ArchiveView store, ulong fsid, CancellationToken end)
+    {
+        var (positions, movers) = await MoverGroup.ReadAllAsync(store, fsid, end);
+        return movers.Values.Select(mover => mover.ReplicatedSeq).Append(positions.FirstOpen() - 1).Max();
     }
 }

@@ -37,6 +37,12 @@ internal sealed class Regressions(World world)
         ("stale-tag", 1, one => one.RecallWithStaleTagAsync()),
         ("dropped-member", 1, one => one.RollBackToDroppedMemberAsync()),
         ("rebuild-into-rollback", 1, one => one.RebuildIntoRollbackAsync()),
+        ("rebuild-unfinished-cloned", 2, one => one.Rebuilds.CopyUnfinishedAsync(isClone: true)),
+        ("rebuild-unfinished-rolled-back", 2, one => one.Rebuilds.CopyUnfinishedAsync(isClone: false)),
+        ("rebuild-from-unfinished", 1, one => one.Rebuilds.RebuildFromUnfinishedAsync()),
+        ("rebuild-resumed-at-other-time", 1, one => one.Rebuilds.RepeatWithOtherTimeAsync(isInterrupted: true)),
+        ("rebuild-repeated-at-other-time", 1, one => one.Rebuilds.RepeatWithOtherTimeAsync(isInterrupted: false)),
+        ("removal-after-rebuild", 2, one => one.Rebuilds.RemoveOnlyCopyAsync()),
         ("repair-on-full-store", 1, one => one.RepairOnFullStoreAsync()),
         ("inherited-copy", 2, one => one.VerifyInheritedCopyAsync()),
         ("rule-keeps", 2, one => one.Rules.KeepAsync(isIncremental: false)),
@@ -49,6 +55,7 @@ internal sealed class Regressions(World world)
         ("rule-excludes-lost-copy", 1, one => one.Rules.AbandonExcludedCopyAsync()),
         ("rule-shortened", 1, one => one.Rules.ShortenAsync()),
         ("rule-of-retired-volume", 1, one => one.Rules.RetireAsync()),
+        ("rule-of-retired-volume-in-two-stores", 2, one => one.Rules.RetireAsync()),
         ("rule-and-merges", 2, one => one.Rules.MergeAsync()),
         ("rule-and-shared-container", 2, one => one.Rules.DropHalfOfContainerAsync()),
         ("rule-and-bad-copy", 2, one => one.Rules.DropBesideDamageAsync()),
@@ -68,6 +75,8 @@ internal sealed class Regressions(World world)
     private SimStore Store => world.Site.Stores[^1];
 
     private RuleHistories Rules => new(world, _node);
+
+    private RebuildHistories Rebuilds => new(world, _node);
 
     private Applications Files => new(world, Volume);
 

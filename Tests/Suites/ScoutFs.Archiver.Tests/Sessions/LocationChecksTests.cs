@@ -37,7 +37,7 @@ internal sealed class LocationChecksTests
         await RequireAsync();
 
         Task RequireAsync() =>
-            LocationChecks.RequireRebuildTargetAsync(volume, store, 1, 2, CancellationToken.None);
+            LocationChecks.RequireRebuildTargetAsync(volume, store, (1, long.MaxValue), 2, CancellationToken.None);
     }
 
     [Test]
