@@ -46,7 +46,18 @@ internal sealed class StoreSteps(World world, SeededRun run)
         Relocate(store);
         Seed(store, store);
         if (Choices.Percent(50))
-            _ = await new Request(node, "init").RunAsync(world);
+        {
+            // If a store was behind, only a copy on tape makes its old place dispensable.
+            var init = new Request(node, "init");
+            bool hasTape = Site.Stores.Exists(one => one.Tape is not null);
+            if (await (init with { MayFail = hasTape }).RunAsync(world) is { Job.ExitCode: not 0 } refusal && hasTape)
+            {
+                foreach (var one in Site.Stores.Where(one => one.Tape is not null && refusal.Prints("not on tape yet")))
+                    _ = await new Request(node, "tape", "flush", "--store", one.Name).RunAsync(world);
+                _ = await init.RunAsync(world);
+            }
+        }
+
         _ = await run.ExecuteAsync(node.Release());
     }
 

@@ -57,7 +57,9 @@ internal sealed class SliceRebuildTests
         var result = await RebuildAsync();
         Assert.That(Created, Is.EqualTo(Names[7..]));
         Assert.That((result.MadeCount, result.ThereCount, result.EmptyCount), Is.EqualTo((3L, 8L, 1L)));
-        Assert.That((await Volume.ListNotesAsync(None)).Concat(_lost.KeysIn("passes")), Is.Empty);
+        Assert.That(
+            (await Volume.ListNotesAsync(None)).Concat(_lost.KeysIn("passes")),
+            Has.One.Items.And.All.StartWith("origin."));
     }
 
     [Test]

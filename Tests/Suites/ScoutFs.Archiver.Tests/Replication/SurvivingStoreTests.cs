@@ -45,7 +45,7 @@ internal sealed class SurvivingStoreTests
         await DeferredObjects.DeliverAsync(volume, disk, None);
         Assert.That(await VolumeRecord.HasHeirsAsync(disk, Fsid, None));
         Assert.That(await RebuildMark.IsInProgressAsync(disk, NewNumber, None), Is.False);
-        Assert.That(await volume.ListNotesAsync(None), Is.Empty);
+        Assert.That(await volume.ListNotesAsync(None), Has.One.Items.And.All.StartWith("origin."));
 
         Task RebuildAsync() =>
             new VolumeRebuild(volume, store, _ => { }).RunAsync(Fsid, NewNumber, long.MaxValue, 1, None);
