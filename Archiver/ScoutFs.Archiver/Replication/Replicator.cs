@@ -359,6 +359,10 @@ internal sealed class Replicator(
         {
             applied.UnionWith(await new ReplicaCleaner(replica, fsid, time).ApplyAsync(
                 [.. deleted.Except(applied)], parts, cancellationToken));
+
+            // A part that came back after a power failure, without its tombstone, would be taken for a lost one.
+            await replica.FlushAsync(cancellationToken);
+            await _stores.First.FlushAsync(cancellationToken);
         }
 
         _applied[(replica, fsid)] = applied;

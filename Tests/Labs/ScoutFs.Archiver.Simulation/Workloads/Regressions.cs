@@ -19,6 +19,7 @@ internal sealed class Regressions(World world)
     [
         ("dead-archiver", 1, one => one.RunAfterDeadArchiverAsync()),
         ("power-after-exit", 1, one => one.LosePowerAfterExitAsync()),
+        ("power-after-cleaning", 2, one => one.LosePowerAfterCleaningAsync()),
         ("deleted-before-tag", 1, one => one.DeleteBeforeTagAsync()),
         ("encrypted-part", 1, one => one.ReadDamagedEncryptedPartAsync()),
         ("removal-meets-damage", 2, one => one.RemoveBesideDamagedPartAsync()),
@@ -107,6 +108,16 @@ internal sealed class Regressions(World world)
     {
         Store.LosePower(_ => true);
         return ExpectAsync(0, _node.Status());
+    }
+
+    private async Task LosePowerAfterCleaningAsync()
+    {
+        Files.Remove("large");
+        await ExpectAsync(0, _node.RunOnce());
+        await ExpectAsync(0, _node.Clean("--full"));
+        Store.LosePower(_ => true);
+        if (Store.Objects.Keys.Where(ManualRecovery.IsPart).Except(world.Site.Stores[0].Objects.Keys).Any())
+            throw new ViolationException("a part comes back without its tombstone", "");
     }
 
     private async Task DeleteBeforeTagAsync()
