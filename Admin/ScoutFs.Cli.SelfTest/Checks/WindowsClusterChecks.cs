@@ -202,10 +202,13 @@ internal static class WindowsClusterChecks
         watch.WaitFor(ChangeAction.Added, "end");
 
         var names = watch.ListChanges().FindAll(change => change.Action != ChangeAction.Modified);
+
+        // The second node may learn of the first three files only after the watch has begun, but before a probe.
+        var later = names.SkipWhile(change => !change.Name.StartsWith("probe", StringComparison.Ordinal)).ToList();
         foreach (string name in new[] { "from", "to" })
         {
             Expect.That(
-                names.Count(change => change.Name == name) == 1,
+                later.Count(change => change.Name == name) == 1,
                 $"expected one notification for \"{name}\", but got [{string.Join(", ", names)}]");
         }
 
