@@ -78,6 +78,8 @@ sums_in offsite | grep -c "$cut"
 manual how-to/set-rules "Choose the stores"
 [ "$(sums_in offsite | grep -c "$cut" || true)" = 0 ]
 manual how-to/set-rules "Keep versions for longer"
+manual how-to/set-rules "Hold files"
+grep -q -- "-i-.* /mnt/archive/projects/" "$LAB/output"
 manual how-to/account-for-space "Find out who recalled it"
 manual how-to/account-for-space "See what uses the space"
 await node1 "grep -q 'cleared rule-folder-missing' /var/log/scoutfs/alerts.log"
