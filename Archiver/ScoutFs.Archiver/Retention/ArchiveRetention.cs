@@ -36,13 +36,25 @@ internal sealed record ArchiveRetention(int Generation, TimeSpan Period)
     private string Name => $"{Generation}.{(long)Period.TotalSeconds}";
 
     /// <summary>The recorded one; null if there is none. Unavailable further stores are left out.</summary>
+    /// <remarks>The owner of an encrypted store can invent names, but no readable objects. So a name whose object is
+    /// unreadable can only lengthen the period.</remarks>
     public static async Task<ArchiveRetention?> ReadAsync(
         IArchiveVolume? volume, ArchiveView store, CancellationToken cancellationToken)
     {
         var names = (await ListNotesAsync(volume, cancellationToken)).ConvertAll(note => note[NotePrefix.Length..]);
-        await ForEachStoreAsync(
-            store, async one => names.AddRange(await one.ListNamesAsync(Folder, cancellationToken)));
-        return GreatestOf(names.Select(TryParse));
+        List<string> unproven = [];
+        await ForEachStoreAsync(store, async one =>
+        {
+            foreach (string name in (await one.ListNamesAsync(Folder, cancellationToken)).Except(names).ToList())
+            {
+                bool isProven = TryParse(name) is not null
+                    && await one.ReadTextAsync(Folder + name, cancellationToken) is not (null or StoreCalls.Unreadable);
+                (isProven ? names : unproven).Add(name);
+            }
+        });
+        var proven = GreatestOf(names.Select(TryParse));
+        var least = (proven ?? Default).Period;
+        return GreatestOf([proven, .. unproven.Select(TryParse).Where(one => one?.Period >= least)]);
     }
 
     /// <summary>The one that applies with a configuration. It changes nothing.</summary>
