@@ -32,6 +32,7 @@ internal sealed class PathRestore(
         new(session.Volume, leases, search.OwnNumber, search.Catalogue.Number, session.Time);
 
     private bool _hasArchived;
+    private bool _hasSearchedTree;
 
     private UserScope? User => search.Catalogue.User;
 
@@ -80,7 +81,7 @@ internal sealed class PathRestore(
 
         // A skipped record may have been a newer version, or a file of the tree.
         var catalogue = search.Catalogue;
-        bool isExact = wanted.Version is not null && output.FailedCount == 0;
+        bool isExact = wanted.Version is not null && !_hasSearchedTree && output.FailedCount == 0;
         foreach (string damage in isExact ? catalogue.Damage : catalogue.ListDoubts(wanted.At))
             output.Fail(session.Store.Name, damage);
         await ReportLossesAsync(isExact, cancellationToken);
@@ -257,6 +258,9 @@ internal sealed class PathRestore(
         _guard.HasBorrowed = !wanted.IsDry;
         if (type.IsDirectory)
         {
+            // The version of a directory does not determine its entries.
+            _hasSearchedTree = true;
+
             // The files that were deleted with the directory come back with it.
             long end = history.EndOf(record.Ino), at = wanted.At ?? long.MaxValue;
             var (time, deletions) = wanted.All ? (at, long.MinValue) : (Math.Min(at, end), end);

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Text.Json.Nodes;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Simulation.Hosts;
@@ -22,6 +23,8 @@ internal sealed class Regressions(World world)
         ("power-after-cleaning", 2, one => one.LosePowerAfterCleaningAsync()),
         ("deleted-before-tag", 1, one => one.DeleteBeforeTagAsync()),
         ("encrypted-part", 1, one => one.ReadDamagedEncryptedPartAsync()),
+        ("renamed-retention", 1, one => one.RenameEncryptedRetentionAsync()),
+        ("directory-version-after-loss", 1, one => one.RestoreDirectoryAfterLossAsync()),
         ("removal-meets-damage", 2, one => one.RemoveBesideDamagedPartAsync()),
         ("removal-after-race", 2, one => one.RemoveAfterLateAnnouncementAsync()),
         ("removal-after-verify", 2, one => one.RemoveAfterNewRecordAsync()),
@@ -150,6 +153,41 @@ internal sealed class Regressions(World world)
             world.Damage(first, key, Fault.Corrupt, 0, 20);
         await ExpectAsync(0, new Request(_node, "versions", Node.PathOf("large")));
         await ExpectAsync(1, _node.Status());
+    }
+
+    private async Task RenameEncryptedRetentionAsync()
+    {
+        var (node, vault) = (_node with { KeepDays = null }, new SimStore("encrypted") { IsEncrypted = true });
+        world.Site.Stores.Add(vault);
+        await ExpectAsync(0, new Request(node, "init"));
+        await ExpectAsync(0, node.ProveKey(vault.Name));
+        await ExpectAsync(0, new Request(node, "retention", "--keep-days", "365"));
+        vault.Replace("retention/9.0", vault["retention/1.31536000"]);
+        await ExpectAsync(0, node.RunOnce());
+        await ExpectAsync(0, node.Clean());
+        if (await new Request(node, "retention").RunAsync(world) is var shown && !shown.Prints("for 365 days"))
+            throw new ViolationException("the owner of an encrypted store has shortened the retention", $"{shown}");
+    }
+
+    private async Task RestoreDirectoryAfterLossAsync()
+    {
+        var node = _node with { KeepDays = 30 };
+        Files.Write("d/kept", Applications.SmallBytes);
+        await ExpectAsync(0, node.RunOnce());
+        string[] earlier = [.. Store.Objects.Keys];
+        Files.Write("d/gone", Applications.LargeBytes);
+        await ExpectAsync(0, node.RunOnce());
+        Files.Remove("d/gone");
+        foreach (string key in Store.Objects.Keys.Except(earlier).Where(ManualRecovery.IsPart).ToList())
+            world.Damage(Store, key, Fault.Missing);
+        _ = await (node.Verify() with { MayFail = true }).RunAsync(world);
+        string[] list = ["versions", "--json", Node.PathOf("d")];
+        var versions = await new Request(node, list) { MayFail = true }.RunAsync(world);
+        string version = (string)JsonNode.Parse(versions.Job.Output.First(line => line[0] == '{'))!["version"]!;
+        string[] restore = ["restore", Node.PathOf("d"), "--all", "--version", version, "--to", Node.PathOf("all")];
+        await ExpectAsync(1, new Request(node, restore) { MayFail = true });
+        if (Volume.Find("all/kept") is null)
+            throw new ViolationException("a loss stops the restore of other files", "all/kept");
     }
 
     private async Task RemoveBesideDamagedPartAsync()
