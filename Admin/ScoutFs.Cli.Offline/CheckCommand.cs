@@ -51,7 +51,8 @@ internal static class CheckCommand
         command.Examples.Add(new CliExample("check meta.img data.img --json", "Print the report as JSON"));
         command.Notes.Add(
             "Exit codes: 0 clean, possibly with warnings; 1 the volume is corrupt; 2 the check could not run, because "
-            + "a device is unreadable, is not a volume or is the wrong one, or the volume changed during the check.");
+            + "a device is unreadable, is not a volume, is the wrong one or is an older copy, or the volume changed "
+            + "during the check.");
         command.Notes.Add(
             "Each finding gives the invariant (numbered as in docs/internals/format.md), the structure, the location, "
             + "the problem and its consequence. Warnings are harmless, or known deviations of Linux scoutfs.");
@@ -91,12 +92,15 @@ internal static class CheckCommand
         await using var meta = await CliDevices.OpenForReadingAsync(metaPath, cancellationToken);
         await using var data = await CliDevices.OpenForReadingAsync(dataPath, cancellationToken);
         await CheckOperands.RequirePairAsync(meta, data, cancellationToken);
-        if (await CliDevices.FindCopyMismatchAsync(meta, data, cancellationToken) is { Length: > 0 } mismatch)
+        string mismatch = await CliDevices.FindCopyMismatchAsync(meta, data, cancellationToken);
+        if (mismatch.Length > 0)
             console.Note($"warning: {mismatch} The check covers only the metadata.");
         var report = await CliProgress.RunAsync(
             console,
             isShown: true,
             progress => CheckAsync(meta, data, options, progress, cancellationToken));
+        if (mismatch.Length > 0)
+            report.AddMismatch(mismatch);
         if (isJson)
             CliJson.WriteDocument(console, writer => Write(writer, report));
         else

@@ -12,7 +12,7 @@ namespace ScoutFs.Integration.Tests;
 internal sealed class CliCopyMismatchTests
 {
     [Test]
-    public async Task Commands_WithAnOlderCopyOfOneDevice_RefuseOrWarn([Values] bool isMetaOlder)
+    public async Task Commands_WithAnOlderCopyOfOneDevice_Refuse([Values] bool isMetaOlder)
     {
         using var images = await CliImages.FormattedAsync();
         string older = isMetaOlder ? images.Meta : images.Data;
@@ -25,7 +25,7 @@ internal sealed class CliCopyMismatchTests
     }
 
     [Test]
-    public async Task Commands_WithDevicesOfTwoUsedCopies_RefuseOrWarn()
+    public async Task Commands_WithDevicesOfTwoUsedCopies_Refuse()
     {
         using var images = await CliImages.FormattedAsync();
         using var copy = await CliImages.FormattedAsync();
@@ -82,7 +82,9 @@ internal sealed class CliCopyMismatchTests
         ];
         foreach (var (exitCode, arguments) in commands)
             Assert.That((await CliRun.RunAsync(arguments)).Expect(exitCode).Error, Does.Contain(message));
-        Assert.That((await CliRun.RunAsync("check", images.Meta, images.Data)).Error, Does.Contain(message));
+        var check = (await CliRun.RunAsync("check", images.Meta, images.Data, "--json")).Expect(2);
+        Assert.That(check.Error, Does.Contain(message));
+        Assert.That(check.Output, Does.Contain(message).And.Not.Contain("\"clean\""));
         Assert.That(target, Does.Not.Exist);
     }
 }

@@ -46,6 +46,7 @@ public sealed class CheckReport : IFindingSink
     private readonly SortedDictionary<string, long> _errors = new(InvariantOrder.Instance);
     private readonly SortedDictionary<string, long> _warnings = new(InvariantOrder.Instance);
     private readonly SortedDictionary<string, long> _statistics = new(System.StringComparer.Ordinal);
+    private bool _isMismatched;
 
     /// <summary>Creates an empty report.</summary>
     public CheckReport(int maxFindingsPerInvariant) => _maxPerInvariant = maxFindingsPerInvariant;
@@ -78,9 +79,17 @@ public sealed class CheckReport : IFindingSink
     public bool VolumeChanged { get; internal set; }
 
     /// <summary>The overall result.</summary>
-    public CheckResult Result => VolumeChanged
+    public CheckResult Result => VolumeChanged || (_isMismatched && ErrorCount == 0)
         ? CheckResult.CouldNotCheck
         : ErrorCount > 0 ? CheckResult.Findings : CheckResult.Clean;
+
+    /// <summary>Records why the two devices are not a pair. Consistent metadata then does not make the volume clean.
+    /// </summary>
+    public void AddMismatch(string message)
+    {
+        _isMismatched = true;
+        AddNotChecked($"The data device. {message}");
+    }
 
     /// <inheritdoc/>
     public void Report(
