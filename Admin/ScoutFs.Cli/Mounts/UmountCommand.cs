@@ -35,6 +35,9 @@ internal static class UmountCommand
                 new("umount --force /mnt/archive", "Unmount even if the volume is busy"),
             },
         };
+        command.Notes.Add(
+            "If the daemon has already exited, the command only removes the mount point, says so, and exits with "
+            + "status 0. Changes that were not synced are lost then, so run sync before you delete their source.");
         command.Add(force);
         command.Add(directory);
         command.OnRun((parse, console, cancellationToken) => RunAsync(

@@ -100,9 +100,9 @@ internal sealed partial class ReferencePageTests
             + "unlimited.", null),
         ("scrub.online", "The scrub also compares online files with the checksums of their copies.", null),
         ("clean.everyHours", "Interval at which `run` deletes expired copies. 0: never.", null),
-        ("clean.keepDays", "The least time that copies of deleted or overwritten data stay. The "
-            + "[longest value](../how-to/run-the-archiver.md#change-the-retention) applies. 0: until the next "
-            + "cleaning.", "that of the archive; at first `30`"),
+        ("clean.keepDays", "The least time that copies of deleted or overwritten data stay. The first value replaces "
+            + "the default; then the [longest](../how-to/run-the-archiver.md#change-the-retention) applies. 0: until "
+            + "the next cleaning.", "that of the archive; at first `30`"),
         ("clean.rewriteBelow", "A smaller catalogue is rewritten whole by each cleaning, not cleaned incrementally. "
             + "At most `32M`.",
             null),
