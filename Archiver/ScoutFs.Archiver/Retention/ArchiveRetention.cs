@@ -47,14 +47,14 @@ internal sealed record ArchiveRetention(int Generation, TimeSpan Period)
         {
             foreach (string name in (await one.ListNamesAsync(Folder, cancellationToken)).Except(names).ToList())
             {
-                bool isProven = TryParse(name) is not null
-                    && await one.ReadTextAsync(Folder + name, cancellationToken) is not (null or StoreCalls.Unreadable);
+                bool isProven = TryParse(name) is not null && await IsReadableAsync(one, name, cancellationToken);
                 (isProven ? names : unproven).Add(name);
             }
         });
         var proven = GreatestOf(names.Select(TryParse));
-        var least = (proven ?? Default).Period;
-        return GreatestOf([proven, .. unproven.Select(TryParse).Where(one => one?.Period >= least)]);
+        var (generation, least) = proven ?? Default;
+        var longer = unproven.Select(TryParse).Where(one => one?.Generation >= generation && one.Period > least);
+        return longer.MaxBy(one => one!.Period) is { } longest ? longest with { Generation = generation } : proven;
     }
 
     /// <summary>The one that applies with a configuration. It changes nothing.</summary>
@@ -129,7 +129,7 @@ internal sealed record ArchiveRetention(int Generation, TimeSpan Period)
         string line = $"{now} {store.Set.Process.Host}: {Period.Days} days{(Generation == 0 ? " assumed" : "")}.";
         await ForEachStoreAsync(store, async one =>
         {
-            if (await one.FindLengthAsync(Folder + Name, cancellationToken) is not null)
+            if (await IsReadableAsync(one, Name, cancellationToken))
                 return;
             await one.WriteDurablyAsync(Folder + Name, $"{line} {remark}".Trim() + "\n", cancellationToken);
         });
@@ -150,6 +150,9 @@ internal sealed record ArchiveRetention(int Generation, TimeSpan Period)
         && ushort.TryParse(first, out ushort generation) && uint.TryParse(second, out uint seconds)
             ? new(generation, TimeSpan.FromSeconds(seconds))
             : null;
+
+    private static async Task<bool> IsReadableAsync(ArchiveView store, string name, CancellationToken end) =>
+        await store.ReadTextAsync(Folder + name, end) is not (null or StoreCalls.Unreadable);
 
     private static async Task<bool> IsSharedAsync(IArchiveVolume? volume, ArchiveView store, CancellationToken end)
     {
