@@ -239,7 +239,7 @@ internal static class PolicyCommands
         foreach (string path in changed.Select(rule => rule?.Path).OfType<string>().OrderBy(path => path.Length))
         {
             if (!folders.Exists(above => path.StartsWith(above, StringComparison.Ordinal))
-                && await PolicyCheck.HasFolderAsync(volume, path, end))
+                && await volume.HasFolderAsync(path, end))
                 folders.Add(path);
         }
 

@@ -1,4 +1,3 @@
-using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
@@ -7,7 +6,6 @@ using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Settings;
-using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
@@ -25,7 +23,7 @@ internal static class PolicyCheck
         problems.AddRange(await ListConflictsAsync(volume, stores, release, cancellationToken));
         foreach (var rule in policy.Rules.Concat(release.Policies.Where(one => one.IsReleased == false)))
         {
-            if (await HasFolderAsync(volume, rule.Path, cancellationToken))
+            if (await volume.HasFolderAsync(rule.Path, cancellationToken))
                 continue;
             string message = rule.Name is null
                 ? $"The policy that keeps {rule.Path} online has no effect, because there is no such directory. "
@@ -56,7 +54,7 @@ internal static class PolicyCheck
     /// </summary>
     public static async Task<string?> FindLostPlacementAsync(IArchiveVolume volume, CancellationToken end) =>
         (await (await volume.GetPolicyAsync(isFresh: true, end)).Rules.ToAsyncEnumerable().FirstOrDefaultAsync(
-            async (rule, token) => rule.PlacedIn is not null && !await HasFolderAsync(volume, rule.Path, token), end))
+            async (rule, token) => rule.PlacedIn is not null && !await volume.HasFolderAsync(rule.Path, token), end))
         ?.Name;
 
     /// <summary>Why the stores of a rule do not fit the archive or the configuration; null if they do.</summary>
@@ -67,33 +65,5 @@ internal static class PolicyCheck
         var placement = new Placement { Stores = Placement.TextOf(rule.PlacedIn) };
         var file = release.ForPaths([rule.Path], new InodeState { Ino = 0, Mode = 0 }, names);
         return (file with { Placement = placement }).FindConflict(stores);
-    }
-
-    /// <summary>Whether the volume has the directory of a rule, by the name rules that all archivers share.</summary>
-    public static async Task<bool> HasFolderAsync(IArchiveVolume volume, string path, CancellationToken end)
-    {
-        var rules = (await volume.GetNamesAsync(end)).Shared;
-        ulong ino = InodeState.RootIno;
-        foreach (string name in path.Split('/', StringSplitOptions.RemoveEmptyEntries))
-        {
-            ulong parent = ino;
-            ino = await Attempt.OrDefaultAsync(() => FindAsync(parent, name), VolumeCallException.IsOfInode);
-            if (ino == 0)
-                return false;
-        }
-
-        return true;
-
-        async Task<ulong> FindAsync(ulong parent, string name)
-        {
-            ulong found = await volume.FindEntryAsync(parent, name, end);
-            if (await volume.PeekAsync(found == 0 ? [] : [found], end) is [{ Inode.IsDirectory: true } directory]
-                && directory.Links.Any(link => IsSame(RecordText.Decode(link.Name))))
-                return found;
-            return rules == NameRules.Exact ? 0 : (await volume.ListDirectoryAsync(parent, end)
-                .FirstOrDefaultAsync(entry => entry.IsDirectory && IsSame(entry.Name), end)).Ino;
-
-            bool IsSame(string stored) => rules.StartsWith(stored + "/", name + "/");
-        }
     }
 }

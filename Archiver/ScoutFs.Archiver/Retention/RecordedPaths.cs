@@ -23,7 +23,7 @@ internal sealed class RecordedPaths(IArchiveVolume volume, ArchiveView store, ul
     private const ulong InodesOfRead = 1024;
 
     private readonly Dictionary<ulong, LinkRecord?> _links = [];
-    private readonly Dictionary<ulong, LinkRecord?> _recorded = [];
+    private readonly Dictionary<ulong, LinkRecord[]> _recorded = [];
 
     /// <summary>The path of an entry; null if a directory on the way is unknown.</summary>
     public async Task<string?> FindAsync(LinkRecord entry, CancellationToken cancellationToken)
@@ -40,6 +40,32 @@ internal sealed class RecordedPaths(IArchiveVolume volume, ArchiveView store, ul
         return null;
     }
 
+    /// <summary>The paths of an entry under all names that its directories have had. Null stands for unknown ones.
+    /// </summary>
+    public async Task<List<string?>> ListAllAsync(LinkRecord entry, CancellationToken cancellationToken)
+    {
+        List<string?> paths = [];
+        var open = new Stack<(LinkRecord? Link, string Below)>([(entry, "")]);
+        for (int steps = 0; open.TryPop(out var next); steps++)
+        {
+            if (next.Link is not { Directory: var directory } link || steps == MaxDepth)
+                return [.. paths, null];
+            string path = $"/{RecordText.Decode(link.Name)}{next.Below}";
+            if (directory == InodeState.RootIno)
+            {
+                paths.Add(path);
+                continue;
+            }
+
+            var current = await FindLinkAsync(directory, cancellationToken);
+            var recorded = await ListRecordedAsync(directory, cancellationToken);
+            foreach (var above in recorded.Append(current).DistinctBy(one => (one?.Directory, one?.Name)))
+                open.Push((above, path));
+        }
+
+        return paths;
+    }
+
     private async Task<LinkRecord?> FindLinkAsync(ulong directory, CancellationToken end)
     {
         if (_links.TryGetValue(directory, out var known))
@@ -52,18 +78,26 @@ internal sealed class RecordedPaths(IArchiveVolume volume, ArchiveView store, ul
 
         if (await volume.PeekEachAsync([directory], (_, _) => Task.CompletedTask, end) is [{ Links: [var link, ..] }])
             return _links[directory] = link;
-        if (!_recorded.ContainsKey(directory))
+        return _links[directory] = (await ListRecordedAsync(directory, end)).LastOrDefault();
+    }
+
+    // The oldest first.
+    private async Task<LinkRecord[]> ListRecordedAsync(ulong directory, CancellationToken end)
+    {
+        if (_recorded.TryGetValue(directory, out var known))
+            return known;
+        _recorded[directory] = [];
+        ulong first = directory - (directory % InodesOfRead);
+        await using var catalogue = await CatalogueSnapshot.TakeAsync(
+            store, fsid, new KeyRanges([(Math.Max(first, 1), first + InodesOfRead - 1)]), end);
+        await foreach (var records in catalogue.ReadInodesAsync(_ => { }, end))
         {
-            ulong first = directory - (directory % InodesOfRead);
-            await using var catalogue = await CatalogueSnapshot.TakeAsync(
-                store, fsid, new KeyRanges([(Math.Max(first, 1), first + InodesOfRead - 1)]), end);
-            await foreach (var records in catalogue.ReadInodesAsync(_ => { }, end))
-            {
-                if (records.LastOrDefault(one => one.Links.Count > 0) is { } last && last.ToState().IsDirectory)
-                    _recorded[last.Ino] = last.Links[0];
-            }
+            var links = records.Where(one => one.Links.Count > 0 && one.ToState().IsDirectory)
+                .Select(one => one.Links[0]).Reverse().DistinctBy(link => (link.Directory, link.Name)).Reverse();
+            if (links.ToArray() is [_, ..] some)
+                _recorded[records[0].Ino] = some;
         }
 
-        return _links[directory] = _recorded.GetValueOrDefault(directory);
+        return _recorded[directory];
     }
 }

@@ -6,7 +6,6 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Planning;
-using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
@@ -19,8 +18,8 @@ namespace ScoutFs.Archiver.Retention;
 /// <remarks>
 /// <para>A file's record has its own period, so no change of a rule shortens it. All other inodes get the longest
 /// period of any rule that the catalogue still knows, because the paths of old files lead through them.</para>
-/// <para>A file can be deleted before an archiver has applied a new rule or the move of its folder. So a record also
-/// gets the period that the current rules give to its path.</para>
+/// <para>A record can be older than a rule, or than the move of its folder. So it also gets the period that any set of
+/// rules since its time gives to its path. While the folder of such a rule is missing, earlier paths count too.</para>
 /// <para>Each period has a <see cref="ClockLog"/> of its own, so a wrong clock expires nothing.</para>
 /// </remarks>
 /// <param name="volume">The volume.</param>
@@ -36,9 +35,10 @@ internal sealed class RuleRetention(
     private readonly Dictionary<int, RetentionLimit> _limits = [];
     private readonly RecordedPaths _paths = new(volume, store, fsid);
 
-    // The periods that the current rules add, for the records of one inode.
+    // The periods that paths add, for the records of one inode.
     private readonly Dictionary<InodeRecord, int> _extended = new(ReferenceEqualityComparer.Instance);
-    private VolumePolicy _policy = new();
+    private readonly Dictionary<string, bool> _hasFolder = [];
+    private List<RuleSet> _sets = [];
     private Dictionary<string, int> _current = [];
     private int _longest;
 
@@ -52,11 +52,13 @@ internal sealed class RuleRetention(
     /// <exception cref="NodeException">A rule cannot be shortened.</exception>
     public async Task LoadAsync(CancellationToken cancellationToken)
     {
-        var policy = _policy = await volume.GetPolicyAsync(isFresh: true, cancellationToken);
+        var policy = await volume.GetPolicyAsync(isFresh: true, cancellationToken);
         if (Shortened.Count > 0 && policy.Fault is { } fault)
             throw new NodeException(fault);
         _current = policy.Rules.ToDictionary(rule => rule.Name!, rule => rule.KeepDays ?? 0);
-        var (recorded, _) = await ListRecordedAsync(fsid, cancellationToken);
+        var (sets, _) = await ListRecordedAsync(fsid, cancellationToken);
+        var recorded = sets.SelectMany(set => set.Policy.Rules).ToList();
+        _sets = Distinct([.. sets, new RuleSet(policy, ulong.MaxValue)]);
         if (Shortened.Except(recorded.Select(rule => rule.Name)).Except(_current.Keys).FirstOrDefault() is { } name)
             throw new NodeException($"No rule {name} keeps files, or has kept any. Nothing was cleaned.");
         foreach (int days in recorded.Select(rule => DaysOf(rule.Name, rule.KeepDays!.Value)).Union(_current.Values))
@@ -74,22 +76,24 @@ internal sealed class RuleRetention(
             await LoadAsync(DaysOf(record), cancellationToken);
     }
 
-    /// <summary>Applies the current rules to records of that inode whose copies would otherwise be deleted.</summary>
+    /// <summary>Applies the rules by path to records of that inode whose copies would otherwise be deleted.</summary>
     /// <returns>Whether a period has become longer.</returns>
     public async ValueTask<bool> ExtendByPathAsync(IEnumerable<InodeRecord> records, CancellationToken end)
     {
-        int most = _current.Values.DefaultIfEmpty().Max();
-        foreach (var record in records.Where(record => record.Copy is not null && DaysOf(record) < most))
+        foreach (var record in records.Where(record => record.Copy is not null && DaysOf(record) < _longest))
         {
             var names = (await volume.GetNamesAsync(end)).Shared;
             var file = record.ToState() with { Size = record.Size, Uid = record.Uid };
-            foreach (var link in record.Links)
+            foreach (var (policy, _) in _sets.Where(set => record.Seq <= set.EndSeq))
             {
-                int days = await _paths.FindAsync(link, end) is not { } path
-                    ? most
-                    : Placements.Of(_policy, [path], file, names)?.KeepDays ?? 0;
-                if (days > DaysOf(record))
-                    _extended[record] = days;
+                foreach (string? path in await ListPathsAsync(record, policy, end))
+                {
+                    int days = path is null
+                        ? LongestOf(policy)
+                        : DaysOf(Placements.Of(policy, [path], file, names));
+                    if (days > DaysOf(record))
+                        _extended[record] = days;
+                }
             }
         }
 
@@ -109,8 +113,9 @@ internal sealed class RuleRetention(
     /// <summary>Moves a limit back for the rules in the history of another volume.</summary>
     public async Task<RetentionLimit> ExtendAsync(RetentionLimit limit, ulong number, CancellationToken end)
     {
-        var (recorded, isComplete) = await ListRecordedAsync(number, end);
-        int days = recorded.Select(rule => Shortened.Contains(rule.Name) ? DaysOf(rule.Name, 0) : rule.KeepDays!.Value)
+        var (sets, isComplete) = await ListRecordedAsync(number, end);
+        int days = sets.SelectMany(set => set.Policy.Rules)
+            .Select(rule => Shortened.Contains(rule.Name) ? DaysOf(rule.Name, 0) : rule.KeepDays!.Value)
             .Append(isComplete ? 0 : _longest).Max();
         await LoadAsync(days, end);
         return EarlierOf(limit, LimitOf(days));
@@ -119,13 +124,28 @@ internal sealed class RuleRetention(
     private static RetentionLimit EarlierOf(RetentionLimit one, RetentionLimit other) =>
         new(Math.Min(one.Time, other.Time), Math.Min(one.Seq, other.Seq));
 
+    // Leaves only the rules that keep files, and each such set once, with its last end.
+    private static List<RuleSet> Distinct(IEnumerable<RuleSet> sets) =>
+    [
+        .. from set in sets
+           let rules = set.Policy.Rules.Where(rule => rule.KeepDays is not null).ToList()
+           where rules.Count > 0
+           group new RuleSet(new VolumePolicy { Rules = rules }, set.EndSeq)
+               by string.Join('\n', rules.Select(rule => $"{rule.Name} {VolumePolicy.TextOf(rule)}")) into equal
+           select equal.MaxBy(set => set.EndSeq),
+    ];
+
     private RetentionLimit LimitOf(int days) => TimeSpan.FromDays(days) > period ? _limits[days] : Any;
 
     private int DaysOf(InodeRecord record) =>
         !record.ToState().IsFile ? (record.IsGone ? 0 : _longest)
         : _extended.TryGetValue(record, out int longer) ? longer
-        : record.Placement is { KeepRule: { } rule, KeepDays: var days } ? DaysOf(rule, days)
-        : 0;
+        : DaysOf(record.Placement);
+
+    private int DaysOf(Placement? placement) =>
+        placement is { KeepRule: { } rule, KeepDays: var days } ? DaysOf(rule, days) : 0;
+
+    private int LongestOf(VolumePolicy policy) => policy.Rules.Max(rule => DaysOf(rule.Name, rule.KeepDays!.Value));
 
     private int DaysOf(string? rule, int recorded) =>
         Math.Max(_current.GetValueOrDefault(rule!), Shortened.Contains(rule) ? 0 : recorded);
@@ -142,18 +162,37 @@ internal sealed class RuleRetention(
         await log.AppendAsync(store, key, entry, keep, cancellationToken);
     }
 
+    private async Task<List<string?>> ListPathsAsync(InodeRecord record, VolumePolicy policy, CancellationToken end)
+    {
+        bool hasFolders = true;
+        foreach (var rule in policy.Rules)
+        {
+            if (!_hasFolder.TryGetValue(rule.Path, out bool exists))
+                _hasFolder[rule.Path] = exists = await volume.HasFolderAsync(rule.Path, end);
+            hasFolders &= exists;
+        }
+
+        List<string?> paths = [];
+        foreach (var link in record.Links)
+            paths.AddRange(hasFolders ? [await _paths.FindAsync(link, end)] : await _paths.ListAllAsync(link, end));
+        return paths;
+    }
+
     // The records of the root directory have the rules of their time.
-    private async Task<(List<DirectoryPolicy> Rules, bool IsComplete)> ListRecordedAsync(
-        ulong number, CancellationToken end)
+    private async Task<(List<RuleSet> Sets, bool IsComplete)> ListRecordedAsync(ulong number, CancellationToken end)
     {
         if (!await StoreMark.HasPlacementAsync(store, end))
             return ([], true);
         bool isComplete = true;
         await using var root = await CatalogueSnapshot.TakeAsync(
             store, number, KeyRanges.Of([InodeState.RootIno]), end);
-        var rules = await root.ReadInodesAsync(_ => isComplete = false, end).SelectMany(records => records)
-            .SelectMany(record => record.Xattrs is null ? [] : VolumePolicy.Parse(record.Xattrs).Rules)
-            .Where(rule => rule.KeepDays is not null).DistinctBy(rule => (rule.Name, rule.KeepDays)).ToListAsync(end);
-        return (rules, isComplete);
+        var records = await root.ReadInodesAsync(_ => isComplete = false, end).SelectMany(all => all).ToListAsync(end);
+        var sets = records.Select((record, index) => new RuleSet(
+            record.Xattrs is null ? new() : VolumePolicy.Parse(record.Xattrs),
+            index + 1 < records.Count ? records[index + 1].Seq : ulong.MaxValue));
+        return (Distinct(sets), isComplete);
     }
+
+    /// <summary>The rules of some time, and a seq from which the volume no longer had them.</summary>
+    private sealed record RuleSet(VolumePolicy Policy, ulong EndSeq);
 }

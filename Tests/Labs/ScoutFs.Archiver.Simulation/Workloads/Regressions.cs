@@ -24,6 +24,7 @@ internal sealed class Regressions(World world)
         ("deleted-before-tag", 1, one => one.DeleteBeforeTagAsync()),
         ("encrypted-part", 1, one => one.ReadDamagedEncryptedPartAsync()),
         ("renamed-retention", 1, one => one.RenameEncryptedRetentionAsync()),
+        ("unreadable-retention", 1, one => one.CleanWithUnreadableRetentionAsync()),
         ("directory-version-after-loss", 1, one => one.RestoreDirectoryAfterLossAsync()),
         ("removal-meets-damage", 2, one => one.RemoveBesideDamagedPartAsync()),
         ("removal-after-race", 2, one => one.RemoveAfterLateAnnouncementAsync()),
@@ -53,6 +54,8 @@ internal sealed class Regressions(World world)
         ("rule-keeps-incrementally", 1, one => one.Rules.KeepAsync(isIncremental: true)),
         ("rule-not-yet-applied", 1, one => one.Rules.KeepUnvisitedAsync(isIncremental: false)),
         ("rule-not-yet-applied-incrementally", 2, one => one.Rules.KeepUnvisitedAsync(isIncremental: true)),
+        ("rule-after-its-versions", 1, one => one.Rules.KeepOlderVersionsAsync(isIncremental: false)),
+        ("rule-after-its-versions-incrementally", 2, one => one.Rules.KeepOlderVersionsAsync(isIncremental: true)),
         ("rule-of-moved-folder", 2, one => one.Rules.DropAfterMoveAsync()),
         ("rule-excludes-untagged", 1, one => one.Rules.ExcludeUntaggedAsync(isIncremental: false)),
         ("rule-excludes-untagged-incrementally", 1, one => one.Rules.ExcludeUntaggedAsync(isIncremental: true)),
@@ -167,6 +170,13 @@ internal sealed class Regressions(World world)
         await ExpectAsync(0, node.Clean());
         if (await new Request(node, "retention").RunAsync(world) is var shown && !shown.Prints("for 365 days"))
             throw new ViolationException("the owner of an encrypted store has shortened the retention", $"{shown}");
+    }
+
+    private async Task CleanWithUnreadableRetentionAsync()
+    {
+        world.Damage(Store, "retention/1.0", Fault.Unreadable);
+        Files.Remove("large");
+        await ExpectAsync(0, _node.Clean());
     }
 
     private async Task RestoreDirectoryAfterLossAsync()

@@ -61,6 +61,33 @@ internal sealed class RuleHistories(World world, Node node)
         Require(!Has(Stores[0], old) && !Has(Stores[0], moved), "a version stays after the rule's period");
     }
 
+    // The versions are older than their rules, so no record has a period.
+    public async Task KeepOlderVersionsAsync(bool isIncremental)
+    {
+        _node = _node with { CleansIncrementally = isIncremental };
+        var (raw, film, other) = (Write("raw/take"), Write("film/day/take"), Write("other/take"));
+        await RunAsync("run", "--once");
+        foreach (string path in (string[])["raw/take", "film/day/take", "other/take"])
+            Files.Remove(path);
+        await RunAsync("policy", "set", "raw", "--folder", Node.PathOf("raw"), "--keep", "6d");
+        await RunAsync("policy", "set", "film", "--folder", Node.PathOf("film"), "--keep", "6d");
+        await RunAsync("run", "--once");
+        await RunAsync("policy", "remove", "raw");
+        Files.Move("film", "films");
+        await RunAsync("run", "--once");
+        var later = Write("raw/later");
+        await RunAsync("run", "--once");
+        Files.Remove("raw/later");
+        await CleanDailyAsync(4);
+        Require(Has(Stores[0], raw), "the removal of a rule deletes an older version");
+        Require(Has(Stores[0], film), "the renaming of a rule's folder deletes an older version");
+        Require(!Has(Stores[0], other) && !Has(Stores[0], later), "a rule keeps a version that it never covered");
+        await RunAsync("clean", "--shorten", "raw");
+        Require(!Has(Stores[0], raw) && Has(Stores[0], film), "--shorten deletes the wrong versions");
+        await CleanDailyAsync(5);
+        Require(!Has(Stores[0], film), "a version stays after the rule's period");
+    }
+
     public async Task ExcludeUntaggedAsync(bool isIncremental)
     {
         _node = _node with { CleansIncrementally = isIncremental };
