@@ -51,8 +51,8 @@ internal static class CheckCommand
         command.Examples.Add(new CliExample("check meta.img data.img --json", "Print the report as JSON"));
         command.Notes.Add(
             "Exit codes: 0 clean, possibly with warnings; 1 the volume is corrupt; 2 the check could not run, because "
-            + "a device is unreadable, is not a volume, is the wrong one or is an older copy, or the volume changed "
-            + "during the check.");
+            + "a device is unreadable, is not a volume, is the wrong one or is recognized as an older copy, or the "
+            + "volume changed during the check. SCOUTFS_VOLUME_IS_COPY=1 accepts an older copy.");
         command.Notes.Add(
             "Each finding gives the invariant (numbered as in docs/internals/format.md), the structure, the location, "
             + "the problem and its consequence. Warnings are harmless, or known deviations of Linux scoutfs.");

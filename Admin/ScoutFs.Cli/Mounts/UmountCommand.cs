@@ -36,8 +36,8 @@ internal static class UmountCommand
             },
         };
         command.Notes.Add(
-            "If the daemon has already exited, the command only removes the mount point, says so, and exits with "
-            + "status 0. Changes that were not synced are lost then, so run sync before you delete their source.");
+            "That covers the changes since the daemon last started. Its crash loses those that were not synced, and "
+            + "the command still exits with status 0: it removes the dead mount, or unmounts a restarted one.");
         command.Add(force);
         command.Add(directory);
         command.OnRun((parse, console, cancellationToken) => RunAsync(
