@@ -24,6 +24,7 @@ internal sealed class RecordedPaths(IArchiveVolume volume, ArchiveView store, ul
 
     private readonly Dictionary<ulong, LinkRecord?> _links = [];
     private readonly Dictionary<ulong, LinkRecord[]> _recorded = [];
+    private bool _hasMetDamage;
 
     /// <summary>The path of an entry; null if a directory on the way is unknown.</summary>
     public async Task<string?> FindAsync(LinkRecord entry, CancellationToken cancellationToken)
@@ -63,7 +64,7 @@ internal sealed class RecordedPaths(IArchiveVolume volume, ArchiveView store, ul
                 open.Push((above, path));
         }
 
-        return paths;
+        return _hasMetDamage ? [.. paths, null] : paths;
     }
 
     private async Task<LinkRecord?> FindLinkAsync(ulong directory, CancellationToken end)
@@ -90,7 +91,7 @@ internal sealed class RecordedPaths(IArchiveVolume volume, ArchiveView store, ul
         ulong first = directory - (directory % InodesOfRead);
         await using var catalogue = await CatalogueSnapshot.TakeAsync(
             store, fsid, new KeyRanges([(Math.Max(first, 1), first + InodesOfRead - 1)]), end);
-        await foreach (var records in catalogue.ReadInodesAsync(_ => { }, end))
+        await foreach (var records in catalogue.ReadInodesAsync(_ => _hasMetDamage = true, end))
         {
             var links = records.Where(one => one.Links.Count > 0 && one.ToState().IsDirectory)
                 .Select(one => one.Links[0]).Reverse().DistinctBy(link => (link.Directory, link.Name)).Reverse();

@@ -39,6 +39,7 @@ internal sealed class RuleRetention(
     private readonly Dictionary<InodeRecord, int> _extended = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<string, bool> _hasFolder = [];
     private List<RuleSet> _sets = [];
+    private ILookup<string?, (int Days, ulong EndSeq)>? _periods;
     private Dictionary<string, int> _current = [];
     private int _longest;
 
@@ -56,9 +57,17 @@ internal sealed class RuleRetention(
         if (Shortened.Count > 0 && policy.Fault is { } fault)
             throw new NodeException(fault);
         _current = policy.Rules.ToDictionary(rule => rule.Name!, rule => rule.KeepDays ?? 0);
-        var (sets, _) = await ListRecordedAsync(fsid, cancellationToken);
+        var (sets, isComplete) = await ListRecordedAsync(fsid, cancellationToken);
+        if (!isComplete)
+        {
+            throw new StoreException("Nothing is cleaned. A damaged catalogue part may have rules that keep files. "
+                + "Run \"scoutfs-archiver verify\".");
+        }
+
         var recorded = sets.SelectMany(set => set.Policy.Rules).ToList();
         _sets = Distinct([.. sets, new RuleSet(policy, ulong.MaxValue)]);
+        _periods = _sets.SelectMany(set => set.Policy.Rules, (set, rule) => (rule, set.EndSeq))
+            .ToLookup(one => one.rule.Name, one => (one.rule.KeepDays!.Value, one.EndSeq));
         if (Shortened.Except(recorded.Select(rule => rule.Name)).Except(_current.Keys).FirstOrDefault() is { } name)
             throw new NodeException($"No rule {name} keeps files, or has kept any. Nothing was cleaned.");
         foreach (int days in recorded.Select(rule => DaysOf(rule.Name, rule.KeepDays!.Value)).Union(_current.Values))
@@ -140,7 +149,12 @@ internal sealed class RuleRetention(
     private int DaysOf(InodeRecord record) =>
         !record.ToState().IsFile ? (record.IsGone ? 0 : _longest)
         : _extended.TryGetValue(record, out int longer) ? longer
-        : DaysOf(record.Placement);
+        : record.Placement is { KeepRule: { } rule } kept ? DaysOf(rule, Lengthen(rule, kept.KeepDays, record.Seq))
+        : 0;
+
+    // A rule's longer period also applies to its earlier records, and stays when the rule changes again.
+    private int Lengthen(string rule, int days, ulong seq) =>
+        (_periods?[rule] ?? []).Where(one => seq <= one.EndSeq).Select(one => one.Days).Append(days).Max();
 
     private int DaysOf(Placement? placement) =>
         placement is { KeepRule: { } rule, KeepDays: var days } ? DaysOf(rule, days) : 0;

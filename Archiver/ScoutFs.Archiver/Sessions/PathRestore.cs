@@ -175,9 +175,10 @@ internal sealed class PathRestore(
             await RestoreAsync(path, history, record, place, existing is not null && !isFilling, cancellationToken);
             await ReportUnarchivedAsync(path, record, cancellationToken);
 
-            // The versions of a file expire from the oldest on. So one that is left is right, if no other file has had
-            // the path.
-            bool isCertain = history.Versions.All(one => one.Record.Ino == record.Ino && !one.Inode.IsDirectory);
+            // Without rules, the versions of a file expire from the oldest on. So one that is left is right, if no
+            // other file has had the path.
+            bool isCertain = history.Versions.All(one => one.Record.Ino == record.Ino && !one.Inode.IsDirectory)
+                && !await StoreMark.HasPlacementAsync(session.Store, cancellationToken);
             string? gap = await search.Catalogue.Coverage.FindGapAsync(time, cancellationToken);
             if (isCertain && gap is not null)
                 output.Note(gap);

@@ -88,6 +88,61 @@ internal sealed class RuleHistories(World world, Node node)
         Require(!Has(Stores[0], film), "a version stays after the rule's period");
     }
 
+    public async Task KeepLengthenedAsync()
+    {
+        var raw = Write("raw/day/take");
+        await RunAsync("policy", "set", "raw", "--folder", Node.PathOf("raw"), "--keep", "1d");
+        await RunAsync("run", "--once");
+        Files.Remove("raw/day/take");
+        Files.Move("raw/day", "done");
+        await RunAsync("policy", "set", "raw", "--folder", Node.PathOf("raw"), "--keep", "9d");
+        await RunAsync("run", "--once");
+        await RunAsync("policy", "remove", "raw");
+        await CleanDailyAsync(5);
+        Require(Has(Stores[0], raw), "the removal of a lengthened rule deletes a version");
+    }
+
+    // The first version is kept, and the second expires.
+    public async Task RestoreExpiredTimeAsync()
+    {
+        _ = Write("raw/take");
+        await RunAsync("policy", "set", "raw", "--folder", Node.PathOf("raw"), "--keep", "10y");
+        await RunAsync("run", "--once");
+        await RunAsync("policy", "remove", "raw");
+        await CleanDailyAsync(1);
+        var second = Write("raw/take");
+        await CleanDailyAsync(1);
+        string at = Checkpoint.Take(world, Volume).At;
+        await CleanDailyAsync(1);
+        _ = Write("raw/take");
+        await CleanDailyAsync(3);
+        Require(!Has(Stores[0], second), "a removed rule keeps a later version");
+        var restore = await TryAsync("restore", Node.PathOf("raw/take"), "--at", at, "--to", Node.PathOf("earlier"));
+        Require(restore.Job.ExitCode == 1, $"an older version passes for an expired one: {restore}");
+    }
+
+    public async Task CleanWithDamagedRulesAsync()
+    {
+        var raw = Write("raw/take");
+        await RunAsync("run", "--once");
+        Files.Remove("raw/take");
+        string[] earlier = [.. Stores[0].Objects.Keys];
+        await RunAsync("policy", "set", "raw", "--folder", Node.PathOf("raw"), "--keep", "10y");
+        await RunAsync("run", "--once");
+        string[] parts = [.. Stores[0].Objects.Keys.Except(earlier).Where(ManualRecovery.IsPart)];
+        await RunAsync("policy", "remove", "raw");
+        await RunAsync("run", "--once");
+        foreach (string part in parts)
+            world.Damage(Stores[0], part, Fault.Unreadable);
+        for (int day = 0; day < 3; day++)
+        {
+            await world.PassAsync(TimeSpan.FromDays(1));
+            _ = await TryAsync("clean");
+        }
+
+        Require(Has(Stores[0], raw), "a damaged record of a rule lets its versions expire");
+    }
+
     public async Task ExcludeUntaggedAsync(bool isIncremental)
     {
         _node = _node with { CleansIncrementally = isIncremental };
