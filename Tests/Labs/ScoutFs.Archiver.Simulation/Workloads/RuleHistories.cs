@@ -133,14 +133,12 @@ internal sealed class RuleHistories(World world, Node node)
         await RunAsync("policy", "remove", "raw");
         await RunAsync("run", "--once");
         foreach (string part in parts)
-            world.Damage(Stores[0], part, Fault.Unreadable);
-        for (int day = 0; day < 3; day++)
-        {
-            await world.PassAsync(TimeSpan.FromDays(1));
-            _ = await TryAsync("clean");
-        }
-
-        Require(Has(Stores[0], raw), "a damaged record of a rule lets its versions expire");
+            world.Damage(Stores[0], part, Fault.Unreadable, 0, 20);
+        await world.PassAsync(TimeSpan.FromDays(1));
+        var clean = await TryAsync("clean");
+        Require(clean.Prints("may have rules") && Has(Stores[0], raw), $"a cleaning ignores unknown rules: {clean}");
+        _ = await TryAsync("verify");
+        await RunAsync("clean");
     }
 
     public async Task ExcludeUntaggedAsync(bool isIncremental)
