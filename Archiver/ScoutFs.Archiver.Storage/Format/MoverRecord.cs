@@ -41,7 +41,8 @@ internal sealed record MoverRecord
     [JsonPropertyName("pid")]
     public int ProcessId { get; init; }
 
-    /// <summary>Changes before this time are archived or failed, in seconds since 1970; 0: unknown.</summary>
+    /// <summary>Its shards' changes before this time are archived or failed, in seconds since 1970; 0: unknown.
+    /// </summary>
     public long ArchivedUntil { get; init; }
 
     /// <summary>In the record of a further store: it has all changes up to this seq; 0: unknown. Its

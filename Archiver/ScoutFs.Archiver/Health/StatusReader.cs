@@ -50,7 +50,7 @@ internal sealed class StatusReader(IArchiveVolume volume, ArchiveView store, Tim
         {
             long until = alive.Count > 0
                 ? alive.Min(name => movers[name].ArchivedUntil)
-                : movers.Values.Select(record => record.ArchivedUntil).DefaultIfEmpty().Max();
+                : MoverGroup.UntilOf([.. movers.Values]);
             long? ctime = await volume.FindChangeTimeAsync(open[0].Ino, cancellationToken);
             times.Add(Math.Max(until, ctime ?? (until > 0 ? until : long.MaxValue)));
         }
@@ -69,8 +69,7 @@ internal sealed class StatusReader(IArchiveVolume volume, ArchiveView store, Tim
         }
 
         // Others take over from a dead mover and delete its record, unless their credentials may not.
-        long since = movers.Values.Select(record => record.Time).DefaultIfEmpty().Max()
-            - (2 * (long)MoverGroup.Timeout.TotalSeconds);
+        long since = MoverGroup.TakeoverTimeOf(movers.Values);
         long now = time.GetUtcNow().ToUnixTimeSeconds();
         var forwarders = await Forwarders.ReadAsync(volume, cancellationToken);
         var idle = await new VolumeQuotas(volume).ListIdleAsync(cancellationToken);

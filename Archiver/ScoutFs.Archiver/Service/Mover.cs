@@ -160,7 +160,7 @@ internal sealed class Mover : IDisposable
         await _catalogue.MergeOnceAsync(cancellationToken);
 
         // Before the replication, which passes the progress and the failures on.
-        _group!.ArchivedUntil = began.ToUnixTimeSeconds();
+        _group!.Reach(_shares, began.ToUnixTimeSeconds());
         await _group.BeatAsync(_positions, cancellationToken);
 
         // The release index shows the new copies only after a sync, or some seconds later.
@@ -460,8 +460,13 @@ internal sealed class Mover : IDisposable
         var busy = new BusyFiles(_settings.Archive.MaxDelay, _settings.Archive.BusyInterval);
         long start = _time.GetTimestamp();
         long retried = start;
+        var shares = _shares;
         while (true)
         {
+            // The changes of shards that were taken over may be older than the last pass.
+            (var before, shares) = (shares, _shares);
+            if (!shares.IsSubsetOf(before))
+                _ = _large!.Reach(_group!.ArchivedUntil);
             var changed = _relief.Changed.Next;
             var space = await _volume.GetSpaceAsync(cancellationToken);
             _positions.Commit(space.CommittedSeq);
@@ -471,7 +476,7 @@ internal sealed class Mover : IDisposable
             var (count, reached) = await PassAsync(
                 archiver, Math.Max(limit, urgent), space.CommittedSeq, cancellationToken);
             if (limit > 0)
-                _group!.ArchivedUntil = _large!.Reach(until.ToUnixTimeSeconds());
+                _group!.Reach(shares, _large!.Reach(until.ToUnixTimeSeconds()));
             else
                 _large!.Wake();
             await ForgetResolvedAsync(reached, cancellationToken);

@@ -18,11 +18,8 @@ internal static class ArchivedUntil
     /// <summary>Reads it.</summary>
     public static async Task<long> ReadAsync(ArchiveView store, ulong fsid, CancellationToken cancellationToken)
     {
-        // Each mover knows only its own shards. One that has exited has left its shards to the others.
-        var movers = (await MoverGroup.ReadAllAsync(store, fsid, cancellationToken)).Movers.Values;
-        long until = movers.Where(mover => !mover.HasEnded).Min(mover => (long?)mover.ArchivedUntil)
-            ?? movers.Max(mover => (long?)mover.ArchivedUntil)
-            ?? 0;
+        var (_, movers) = await MoverGroup.ReadAllAsync(store, fsid, cancellationToken);
+        long until = MoverGroup.UntilOf([.. movers.Values]);
 
         // Older archivers wrote this object to a further store.
         string? text = await store.ReadTextAsync(StoreKeys.OfVolume(fsid) + "archived-until", cancellationToken);

@@ -30,10 +30,16 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
     private readonly string _name = name;
     private readonly Dictionary<string, (ulong Beat, long Since)> _others = new(StringComparer.Ordinal);
     private ulong _beat = (ulong)time.GetUtcNow().ToUnixTimeMilliseconds();
-    private long _archivedUntil;
     private bool _hasJoined;
 
-    /// <summary>The shards assigned to this mover.</summary>
+    // The last complete pass, and the time before which the shards that it lacked are archived.
+    private volatile Progress? _passed;
+    private long _takenOverUntil;
+
+    // As of the last heartbeat. Another mover may since have deleted the record whose shards this one gets.
+    private long _groupUntil = long.MaxValue;
+
+    /// <summary>The shards assigned to this mover. Thread-safe.</summary>
     public IReadOnlySet<int> Shares { get; private set; } = new HashSet<int>();
 
     /// <summary>As in <see cref="MoverRecord"/>.</summary>
@@ -55,7 +61,7 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
     public Func<CancellationToken, Task>? Uncounted { get; init; }
 
     /// <summary>This mover does the volume-wide work, because its name sorts first. Thread-safe.</summary>
-    public bool IsLeader => Alive is [var first, ..] && first == _name;
+    public bool IsLeader => IsBrief || (Alive is [var first, ..] && first == _name);
 
     /// <summary>A mover that is alive has other <see cref="Policies"/>. Thread-safe.</summary>
     public bool PoliciesDiffer { get; private set; }
@@ -66,8 +72,8 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
     /// <summary>As in <see cref="MoverRecord"/>.</summary>
     public int KeepDays { get; set; }
 
-    /// <summary>It may exit before the timeout, so it judges records by their age. A wrong clock only repeats work.
-    /// </summary>
+    /// <summary>It may exit before the timeout, so it relies on no other mover: it leads, and has all shards. It
+    /// judges records by their age.</summary>
     public bool IsBrief { get; set; }
 
     /// <summary>Names of all movers that are alive.</summary>
@@ -80,11 +86,24 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
     public bool LeadsReplication { get; private set; }
 
     /// <summary>As in <see cref="MoverRecord"/>. Thread-safe.</summary>
-    public long ArchivedUntil
+    public long ArchivedUntil => UntilOf(Shares);
+
+    /// <summary>The time before which the changes of all shards are archived; 0: unknown.</summary>
+    /// <remarks>Each mover knows only its own shards. One that has exited counts until the others must have taken
+    /// them over, because their credentials may not allow deleting its record.</remarks>
+    public static long UntilOf(IReadOnlyCollection<MoverRecord> movers)
     {
-        get => Volatile.Read(ref _archivedUntil);
-        set => Volatile.Write(ref _archivedUntil, value);
+        long since = TakeoverTimeOf(movers);
+        return movers.Where(mover => !mover.HasEnded || mover.Time >= since)
+            .Select(mover => mover.ArchivedUntil).DefaultIfEmpty().Min();
     }
+
+    /// <summary>The shards of a mover whose record is older than this have gone to the others.</summary>
+    public static long TakeoverTimeOf(IEnumerable<MoverRecord> movers) =>
+        movers.Select(record => record.Time).DefaultIfEmpty().Max() - (2 * (long)Timeout.TotalSeconds);
+
+    /// <summary>Notes that the changes of some shards before a time are archived or failed. Thread-safe.</summary>
+    public void Reach(IReadOnlySet<int> shards, long until) => _passed = new(shards, until);
 
     /// <summary>Writes a heartbeat, merges the progress of the other movers, and reassigns the shards.</summary>
     public async Task BeatAsync(ChangePositions positions, CancellationToken cancellationToken)
@@ -93,13 +112,12 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
         var dead = new List<string>();
         var helpers = new List<string>();
         bool leadsReplication = true, policiesDiffer = false, hasSilent = false, hasOlder = false;
-        foreach (var (name, record) in await ListAsync(store, _folder, cancellationToken))
+        var records = await ListAsync(store, _folder, cancellationToken);
+        foreach (var (name, record) in records)
         {
             if (!record.Counts && Uncounted is not null && record.Positions.Any(seq => seq > 0))
                 await Uncounted(cancellationToken);
             positions.Learn(record.Positions);
-            if (!_hasJoined)
-                ArchivedUntil = Math.Max(ArchivedUntil, record.ArchivedUntil);
             if (name == _name)
             {
                 if (!_hasJoined)
@@ -129,9 +147,15 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
             dead.Add(KeyOf(name));
         }
 
-        (_hasJoined, HasOlderMover) = (true, hasOlder);
+        var shares = Enumerable.Range(0, ShardAssignment.Count)
+            .Where(share => IsBrief || ShardAssignment.MoverOf(share, alive) == _name)
+            .ToHashSet();
+        long groupUntil = UntilOf(records.Values);
+        if (!_hasJoined || !shares.IsSubsetOf(Shares))
+            Volatile.Write(ref _takenOverUntil, Math.Min(_groupUntil, groupUntil));
+        (_hasJoined, _groupUntil, HasOlderMover) = (true, groupUntil, hasOlder);
         policiesDiffer |= HasRules && hasOlder;
-        await WriteAsync(positions, hasEnded: false, cancellationToken);
+        await WriteAsync(positions, shares, hasEnded: false, cancellationToken);
 
         // Their positions and failures are now in this mover's own record.
         if (dead.Count > 0)
@@ -141,9 +165,7 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
         (LeadsReplication, PoliciesDiffer, HasSilentMover) = (leadsReplication, policiesDiffer, hasSilent);
         Helpers = helpers;
         Alive = [.. alive.Order(StringComparer.Ordinal)];
-        Shares = Enumerable.Range(0, ShardAssignment.Count)
-            .Where(share => ShardAssignment.MoverOf(share, alive) == _name)
-            .ToHashSet();
+        Shares = shares;
     }
 
     /// <summary>Reads the combined positions of a volume's movers, and their records by name.</summary>
@@ -194,7 +216,7 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
     /// <summary>Marks this mover as exited, so that the others take over its shards immediately.</summary>
     public async Task LeaveAsync(ChangePositions positions, CancellationToken cancellationToken)
     {
-        await WriteAsync(positions, hasEnded: true, cancellationToken);
+        await WriteAsync(positions, Shares, hasEnded: true, cancellationToken);
         await store.FlushAsync(cancellationToken);
     }
 
@@ -218,7 +240,13 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
 
     private string KeyOf(string name) => $"{_folder}{name}.json";
 
-    private async Task WriteAsync(ChangePositions positions, bool hasEnded, CancellationToken cancellationToken)
+    private long UntilOf(IReadOnlySet<int> shares) =>
+        _passed is not { } passed ? Volatile.Read(ref _takenOverUntil)
+        : passed.Shards.IsSupersetOf(shares) ? passed.Until
+        : Math.Min(passed.Until, Volatile.Read(ref _takenOverUntil));
+
+    private async Task WriteAsync(
+        ChangePositions positions, IReadOnlySet<int> shares, bool hasEnded, CancellationToken cancellationToken)
     {
         var failed = positions.ListCauses();
         var record = new MoverRecord
@@ -238,11 +266,13 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
             Policies = HasRules && HasOlderMover ? $"{Policies} with rules" : Policies,
             KeepDays = KeepDays,
             ProcessId = store.Set.Process.Id,
-            ArchivedUntil = ArchivedUntil,
+            ArchivedUntil = UntilOf(shares),
             FailedCount = failed.Count,
             Failed = [.. failed.Take(MaxListedFailures)],
             Hang = store.Set.First.Hang,
         };
         await store.WriteJsonAsync(KeyOf(_name), record, CatalogueJson.Default.MoverRecord, cancellationToken);
     }
+
+    private sealed record Progress(IReadOnlySet<int> Shards, long Until);
 }

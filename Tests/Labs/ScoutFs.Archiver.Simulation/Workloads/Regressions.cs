@@ -18,7 +18,8 @@ internal sealed class Regressions(World world)
 
     public static IReadOnlyList<(string Name, int StoreCount, Func<Regressions, Task> Run)> All { get; } =
     [
-        ("dead-archiver", 1, one => one.RunAfterDeadArchiverAsync()),
+        ("dead-archiver", 1, one => one.RunAfterDeadArchiverAsync(TimeSpan.FromHours(1))),
+        ("just-killed-archiver", 1, one => one.RunAfterDeadArchiverAsync(TimeSpan.FromSeconds(1))),
         ("power-after-exit", 1, one => one.LosePowerAfterExitAsync()),
         ("power-after-cleaning", 2, one => one.LosePowerAfterCleaningAsync()),
         ("deleted-before-tag", 1, one => one.DeleteBeforeTagAsync()),
@@ -102,12 +103,12 @@ internal sealed class Regressions(World world)
         await history(this);
     }
 
-    private async Task RunAfterDeadArchiverAsync()
+    private async Task RunAfterDeadArchiverAsync(TimeSpan delay)
     {
         var service = world.Start(_node, ["run"]);
         await world.PassAsync(TimeSpan.FromSeconds(1));
         service.Job.Kill();
-        await world.PassAsync(TimeSpan.FromHours(1));
+        await world.PassAsync(delay);
         for (int file = 0; file < 3; file++)
             Files.Write($"new{file}", Applications.SmallBytes);
         await ExpectAsync(0, (_node with { Mount = 1 }).RunOnce());

@@ -13,11 +13,8 @@ namespace ScoutFs.Archiver.Simulation.Workloads;
 /// <summary>The commands of the archiver, each with the test of its success.</summary>
 internal static class Requests
 {
-    public static Request RunOnce(this Node node) => new(node, "run", "--once")
-    {
-        Announces = true,
-        Refute = command => HasAllShares(command) ? ListUnarchived(command, "") : [],
-    };
+    public static Request RunOnce(this Node node) =>
+        new(node, "run", "--once") { Announces = true, Refute = command => ListUnarchived(command, "") };
 
     public static Request Archive(this Node node, string path = "") =>
         new(node, "archive", Node.PathOf(path)) { Refute = command => ListUnarchived(command, path) };
@@ -125,12 +122,6 @@ internal static class Requests
                 throw new ViolationException("clean differs from its dry run", $"{key}; {dry}; {real}");
         }
     }
-
-    /// <summary>Whether no other archiver can have had a share of the files: none ran, or had just failed.</summary>
-    public static bool HasAllShares(Invocation command) => command.RanAlone && command.World.Started.All(other =>
-        other.Args[0] != "run" || other.Node.Mount == command.Node.Mount
-        || (other.Job.ExitCode == 0 && other.Suffered == Fault.None && !other.IsService)
-        || (command.World.ClockErrors.Count == 0 && other.Job.ExitTime < command.Job.StartTime.AddMinutes(-1)));
 
     private static IEnumerable<SimInode> FilesOf(Invocation command, string path) => command.Volume.Files.Where(
         file => path.Length == 0 || command.Volume.PathsOf(file).Contains(path));

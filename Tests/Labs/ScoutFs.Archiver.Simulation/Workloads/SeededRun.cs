@@ -235,7 +235,7 @@ internal sealed partial class SeededRun(World world, ulong seed)
         }
 
         var command = await ExecuteAsync(node.RunOnce());
-        if (command.Job.ExitCode == 0 && Requests.HasAllShares(command) && world.ClockErrors.Count == 0
+        if (command.Job.ExitCode == 0 && command.RanAlone && world.ClockErrors.Count == 0
             && world.Damaged is [] && world.Numbers.ContainsKey(node.Volume))
             _checkpoints.Add(Checkpoint.Take(world, command.Volume));
     }
