@@ -39,7 +39,6 @@ internal sealed class RuleRetention(
     private readonly Dictionary<InodeRecord, int> _extended = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<string, bool> _hasFolder = [];
     private List<RuleSet> _sets = [];
-    private ILookup<string?, (int Days, ulong EndSeq)>? _periods;
     private Dictionary<string, int> _current = [];
     private int _longest;
 
@@ -66,8 +65,6 @@ internal sealed class RuleRetention(
 
         var recorded = sets.SelectMany(set => set.Policy.Rules).ToList();
         _sets = Distinct([.. sets, new RuleSet(policy, ulong.MaxValue)]);
-        _periods = _sets.SelectMany(set => set.Policy.Rules, (set, rule) => (rule, set.EndSeq))
-            .ToLookup(one => one.rule.Name, one => (one.rule.KeepDays!.Value, one.EndSeq));
         if (Shortened.Except(recorded.Select(rule => rule.Name)).Except(_current.Keys).FirstOrDefault() is { } name)
             throw new NodeException($"No rule {name} keeps files, or has kept any. Nothing was cleaned.");
         foreach (int days in recorded.Select(rule => DaysOf(rule.Name, rule.KeepDays!.Value)).Union(_current.Values))
@@ -93,7 +90,7 @@ internal sealed class RuleRetention(
         {
             var names = (await volume.GetNamesAsync(end)).Shared;
             var file = record.ToState() with { Size = record.Size, Uid = record.Uid };
-            foreach (var (policy, _) in _sets.Where(set => record.Seq <= set.EndSeq))
+            foreach (var policy in PoliciesSince(record.Seq))
             {
                 foreach (string? path in await ListPathsAsync(record, policy, end))
                 {
@@ -153,8 +150,11 @@ internal sealed class RuleRetention(
         : 0;
 
     // A rule's longer period also applies to its earlier records, and stays when the rule changes again.
-    private int Lengthen(string rule, int days, ulong seq) =>
-        (_periods?[rule] ?? []).Where(one => seq <= one.EndSeq).Select(one => one.Days).Append(days).Max();
+    private int Lengthen(string rule, int days, ulong seq) => PoliciesSince(seq).SelectMany(policy => policy.Rules)
+        .Where(one => one.Name == rule).Select(one => one.KeepDays!.Value).Append(days).Max();
+
+    private IEnumerable<VolumePolicy> PoliciesSince(ulong seq) =>
+        _sets.Where(set => seq <= set.EndSeq).Select(set => set.Policy);
 
     private int DaysOf(Placement? placement) =>
         placement is { KeepRule: { } rule, KeepDays: var days } ? DaysOf(rule, days) : 0;

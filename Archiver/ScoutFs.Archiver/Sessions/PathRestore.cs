@@ -177,12 +177,12 @@ internal sealed class PathRestore(
 
             // Without rules, the versions of a file expire from the oldest on. So one that is left is right, if no
             // other file has had the path.
-            bool isCertain = history.Versions.All(one => one.Record.Ino == record.Ino && !one.Inode.IsDirectory)
-                && !await StoreMark.HasPlacementAsync(session.Store, cancellationToken);
             string? gap = await search.Catalogue.Coverage.FindGapAsync(time, cancellationToken);
-            if (isCertain && gap is not null)
-                output.Note(gap);
-            return isCertain ? null : gap;
+            if (gap is null || history.Versions.Any(one => one.Record.Ino != record.Ino || one.Inode.IsDirectory)
+                || await StoreMark.HasPlacementAsync(session.Store, cancellationToken))
+                return gap;
+            output.Note(gap);
+            return null;
         }
         catch (OperationCanceledException) when (record.ToState().IsDirectory && !wanted.IsDry)
         {
