@@ -22,6 +22,7 @@ namespace ScoutFs.Archiver.Files;
 internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer, long now, Action<string, string> fail)
 {
     private const string Exists = "It exists, and is not overwritten.";
+    private const string AccessAcl = "system.posix_acl_access";
     private const int ParallelCount = 16;
 
     private readonly CaseTwins _twins = new(volume);
@@ -248,14 +249,12 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         }
 
         // A user who creates a directory with the name of a deleted one must not gain access to its files.
-        uint kept = inode.Gid == record.Gid ? record.Mode : record.Mode & ((record.Mode << 3) | ~GroupAccess);
-        bool isWider = place.IsBesideOthers && (inode.Mode & ~kept & OthersAccess) != 0;
-        if (User is null && inode.Ino != record.Ino && (isWider || (inode.Uid != record.Uid && inode.Uid != 0)))
+        if (User is null && inode.Ino != record.Ino && AdmitsOthers(found, record))
         {
             throw new VolumeCallException(
                 VolumeFault.Changed,
                 "A directory with another owner or wider permissions has this name. Rename it, or give it the former "
-                + $"owner {record.Uid}:{record.Gid} and mode {Convert.ToString(record.Mode & ~TypeMask, 8)}.");
+                + $"owner {record.Uid}:{record.Gid}, mode {Convert.ToString(record.Mode & ~TypeMask, 8)} and ACL.");
         }
 
         if (isMarked)
@@ -265,6 +264,17 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         await foreach (var (ino, name, _) in volume.ListDirectoryAsync(inode.Ino, cancellationToken))
             entries[name] = ino;
         return new Made(record, inode.Ino, place.Path) { Entries = entries };
+    }
+
+    // With an ACL, the group's bits are the limit for all of its entries.
+    private static bool AdmitsOthers(InodeDescription directory, InodeRecord former)
+    {
+        var inode = directory.Inode;
+        uint kept = inode.Gid == former.Gid ? former.Mode : former.Mode & ((former.Mode << 3) | ~GroupAccess);
+        bool hasOtherAcl = !directory.Xattrs.GetValueOrDefault(AccessAcl).AsSpan()
+            .SequenceEqual(former.Xattrs?.GetValueOrDefault(AccessAcl));
+        return (inode.Uid != former.Uid && inode.Uid != 0) || (inode.Mode & ~kept & OthersAccess) != 0
+            || (hasOtherAcl && (inode.Mode & GroupAccess) != 0);
     }
 
     private static async Task<(NameConflictResolver Names, ILookup<ulong, InodeRecord> Subdirectories)> ReadNamesAsync(

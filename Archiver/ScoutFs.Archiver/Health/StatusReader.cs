@@ -110,7 +110,7 @@ internal sealed class StatusReader(IArchiveVolume volume, ArchiveView store, Tim
             IsRolledBack = await life.FindStoreRollbackAsync(cancellationToken) is not null,
             Losses = await new LostHistory(store, life.Number).ListCurrentAsync(null, cancellationToken),
             Failures = await store.Set.Failures.ListAsync(volume, cancellationToken),
-            PoliciesDiffer = alive.Select(name => movers[name].Policies).OfType<string>().Distinct().Count() > 1,
+            PoliciesDiffer = MoverLiveness.DifferInPolicies(alive.Select(name => movers[name])),
             IsRebuilding = await RebuildMark.IsInProgressAsync(store, life.Number, cancellationToken)
                 || await RebuildMark.IsUnfinishedAsync(volume, cancellationToken),
             Stores = await StoreHealth.ReadAsync(store.Set, life.Number, time, cancellationToken),

@@ -10,6 +10,7 @@ using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Recalling;
 using ScoutFs.Archiver.Releasing;
 using ScoutFs.Archiver.Retention;
+using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Hosting;
 
@@ -74,6 +75,8 @@ internal static class FileOperations
         if (await LinuxReaders.WhyNotReleaseAsync(volume, settings.Release, cancellationToken) is { } refusal)
             throw new NodeException(refusal);
         var epoch = await session.BeginEpochAsync(cancellationToken);
+        if (await MoverLiveness.DifferInPoliciesAsync(session.Stores.First, epoch.Number, cancellationToken))
+            throw new NodeException(ReleasePolicies.Disagreement);
         await epoch.ProtectAsync(cancellationToken);
         var (exclude, time) = (settings.Archive.Exclude, session.Time);
         var releaser = new SpaceReleaser(

@@ -33,6 +33,9 @@ internal sealed record Node(int Volume, int Mount)
 
     public bool KeepsFirstBlock { get; init; }
 
+    /// <summary>Whether a policy in its configuration forbids all releases.</summary>
+    public bool ForbidsReleases { get; init; }
+
     /// <summary>Whether <c>run</c> cleans and scrubs.</summary>
     public bool Maintains { get; init; }
 
@@ -75,6 +78,7 @@ internal sealed record Node(int Volume, int Mount)
             {
                 Copies = NeedsAllCopies ? stores.Count : 1,
                 KeepFirst = KeepsFirstBlock ? 4096u : 0,
+                Policies = ForbidsReleases ? [new DirectoryPolicy("/") { IsReleased = false }] : [],
             },
             Recall = new RecallSettings(2, 2, [], []),
             Clean = new CleanSettings(interval, TimeSpan.FromDays(KeepDays ?? 30))

@@ -36,6 +36,7 @@ internal sealed class Regressions(World world)
         ("undelete", 1, one => one.UndeleteAcrossCleaningAsync()),
         ("failed-file", 1, one => one.ArchiveIntoFullStoreAsync()),
         ("other-settings", 1, one => one.ShortenRetentionBesideServiceAsync()),
+        ("other-policies", 1, one => one.ReleaseBesideOtherPoliciesAsync()),
         ("bad-sector", 1, one => one.RecallBesideBadSectorAsync()),
         ("state-meets-loss", 1, one => one.ListLostFileAsync()),
         ("state-after-corruption", 1, one => one.ListCorruptFileAsync()),
@@ -329,6 +330,18 @@ internal sealed class Regressions(World world)
         service.Job.Kill();
         if (command.Job.ExitCode == 0)
             throw new ViolationException("the retention of a running archiver is shortened", $"{command}");
+    }
+
+    private async Task ReleaseBesideOtherPoliciesAsync()
+    {
+        var own = world.Start(_node, ["run"]);
+        var strict = world.Start(_node with { ForbidsReleases = true, Mount = 1 }, ["run"]);
+        await world.PassAsync(TimeSpan.FromSeconds(15));
+        await ExpectAsync(1, _node.Release("large"));
+        strict.Job.Signal();
+        await world.WaitAsync(strict);
+        await ExpectAsync(0, _node.Release("large"));
+        own.Job.Kill();
     }
 
     private async Task RecallBesideBadSectorAsync()

@@ -254,6 +254,23 @@ internal sealed partial class SelfServiceTests
         }
     }
 
+    // The ACL lets Bob read and search.
+    [TestCase("chmod 755")]
+    [TestCase("setfattr -n system.posix_acl_access -v "
+        + "0x0200000001000700ffffffff0200050062ea000004000500ffffffff10000500ffffffff20000000ffffffff")]
+    public async Task Restore_IntoANamedDirectoryThatAdmitsOthers_IsRefused(string widening)
+    {
+        _ = await RunAsync(Eve, "mkdir -m 750 own; seq 9 >own/text");
+        string time = (await RunAsync(Root, "archiver archive . >/dev/null; sleep 1; date -u +%FT%TZ; sleep 1")).Trim();
+        _ = await RunAsync(Eve, $"rm -r own; mkdir -m 750 own; {widening} own");
+        string restore = $"archiver restore --missing --at {time} own 2>&1";
+        Assert.That(
+            await RunAsync(Root, $"! {restore}; ls own"), Does.Contain("wider permissions").And.Not.Contain("text"));
+
+        _ = await RunAsync(Eve, "rmdir own; mkdir -m 750 own");
+        Assert.That(await RunAsync(Root, $"{restore}; ls own"), Does.EndWith("text\n"));
+    }
+
     [Test]
     public async Task Archive_ByAUser_SaysWhoCanRunIt() =>
         Assert.That(await RunAsync(Ann, "! archiver archive . 2>&1"), Does.Contain("Only an administrator"));
