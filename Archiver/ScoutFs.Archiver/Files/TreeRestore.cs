@@ -248,8 +248,9 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
                 VolumeFault.Changed, "It is not a writable directory of yours. If you may write it, name it instead.");
         }
 
-        // A user who creates a directory with the name of a deleted one must not gain access to its files.
-        if (User is null && inode.Ino != record.Ino && AdmitsOthers(found, record))
+        // A user who creates a directory with the name of a deleted one must not gain access to its files. After a
+        // rollback, it may even get the same inode number.
+        if (User is null && (inode.Ino, inode.Crtime) != (record.Ino, record.Crtime) && AdmitsOthers(found, record))
         {
             throw new VolumeCallException(
                 VolumeFault.Changed,

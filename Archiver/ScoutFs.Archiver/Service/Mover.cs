@@ -307,7 +307,8 @@ internal sealed class Mover : IDisposable
         {
             var space = await _volume.GetSpaceAsync(cancellationToken);
             _positions.Commit(space.CommittedSeq);
-            var (count, _) = await PassAsync(archiver, space.CommittedSeq, space.CommittedSeq, cancellationToken);
+            var (count, _) = await PassAsync(
+                archiver, _shares, space.CommittedSeq, space.CommittedSeq, cancellationToken);
             await DrainLargeAsync(cancellationToken);
             if (count == 0 ? _positions.IsSettled : ++passes == MaxPassesOnce)
                 return space.CommittedSeq;
@@ -474,7 +475,7 @@ internal sealed class Mover : IDisposable
             var until = _time.GetUtcNow() - _settings.Archive.Quiet - PollInterval;
             ulong urgent = Math.Min(_relief.Horizon, space.CommittedSeq);
             var (count, reached) = await PassAsync(
-                archiver, Math.Max(limit, urgent), space.CommittedSeq, cancellationToken);
+                archiver, shares, Math.Max(limit, urgent), space.CommittedSeq, cancellationToken);
             if (limit > 0)
                 _group!.Reach(shares, _large!.Reach(until.ToUnixTimeSeconds()));
             else
@@ -526,7 +527,11 @@ internal sealed class Mover : IDisposable
     }
 
     private async Task<(int Count, ulong Reached)> PassAsync(
-        ChangeArchiver archiver, ulong lastSeq, ulong committedSeq, CancellationToken cancellationToken)
+        ChangeArchiver archiver,
+        IReadOnlySet<int> shares,
+        ulong lastSeq,
+        ulong committedSeq,
+        CancellationToken cancellationToken)
     {
         ulong reached;
         using (await _marking.HoldAsync(cancellationToken))
@@ -543,14 +548,14 @@ internal sealed class Mover : IDisposable
 
         // The root takes many round trips, which need not delay the data.
         var root = archiver.EarlierRecords = RecordRootAsync();
-        var archiving = archiver.ArchiveAsync(_life.Number, _positions, _shares, reached, cancellationToken);
+        var archiving = archiver.ArchiveAsync(_life.Number, _positions, shares, reached, cancellationToken);
         await Task.WhenAll(root, archiving);
         return (await archiving, reached);
 
         async Task RecordRootAsync()
         {
             using var held = await _marking.HoldAsync(cancellationToken);
-            await archiver.RecordRootAsync(_life, _shares, cancellationToken);
+            await archiver.RecordRootAsync(_life, shares, cancellationToken);
         }
     }
 

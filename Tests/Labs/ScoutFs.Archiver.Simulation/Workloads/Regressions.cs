@@ -43,6 +43,7 @@ internal sealed class Regressions(World world)
         ("cleaning-with-an-early-clock", 1, one => one.CleanWithEarlyClockAsync()),
         ("stale-tag", 1, one => one.RecallWithStaleTagAsync()),
         ("dropped-member", 1, one => one.RollBackToDroppedMemberAsync()),
+        ("reused-directory-number", 1, one => one.FillDirectoryAfterRollbackAsync()),
         ("rebuild-into-rollback", 1, one => one.RebuildIntoRollbackAsync()),
         ("rebuild-unfinished-cloned", 2, one => one.Rebuilds.CopyUnfinishedAsync(isClone: true)),
         ("rebuild-unfinished-rolled-back", 2, one => one.Rebuilds.CopyUnfinishedAsync(isClone: false)),
@@ -407,6 +408,23 @@ internal sealed class Regressions(World world)
         await ExpectAsync(0, _node.Clean("--trust-clock"));
         Volume.RollBack(snapshot);
         await ExpectAsync(0, _node.RunOnce());
+    }
+
+    private async Task FillDirectoryAfterRollbackAsync()
+    {
+        var snapshot = Volume.Copy(world.Scheduler, 0);
+        ulong closed = Volume.Create(SimVolume.Root, "own", SimVolume.DirectoryMode & ~0x3fu);
+        Files.Write("own/secret", Applications.SmallBytes);
+        await ExpectAsync(0, _node.RunOnce());
+        string earlier = Checkpoint.Take(world, Volume).Number;
+        Volume.RollBack(snapshot);
+        await world.PassAsync(TimeSpan.FromMinutes(1));
+        ulong open = Volume.Create(SimVolume.Root, "own", SimVolume.DirectoryMode | 0x3fu);
+        await ExpectAsync(0, _node.RunOnce());
+        var restore = new Request(_node, "restore", "--missing", "--from", earlier, Node.PathOf("own"));
+        var command = await (restore with { MayFail = true }).RunAsync(world);
+        if (open != closed || !command.Prints("wider permissions") || Volume.Find("own/secret") is not null)
+            throw new ViolationException("an open directory gets the files of a closed one", $"{command}");
     }
 
     // The volume is an heir of its earlier number, as the target of an interrupted rebuild is.
