@@ -457,6 +457,8 @@ internal sealed class SpaceReleaser(
         foreach (var file in latest)
         {
             if (kept.ContainsKey(file.Inode.Ino) || IsHeld(file.Inode.Ino)
+                || !await TryAsync(
+                    file.Inode.Ino, async () => !await _excluded.CoversAsync(volume, file, cancellationToken))
                 || await FindPolicyAsync(file.Inode, cancellationToken) is not { WhyKept: null } policy
                 || (settings is { IsOnlyDue: true } && policy.ReleaseAfter is null)
                 || !verified[file.Inode.Ino].Contains(policy.Placement?.Stores))

@@ -92,6 +92,19 @@ internal sealed class ReleasePoliciesTests
         Assert.That(await site.ReleaseAsync(), Is.EqualTo(3));
     }
 
+    [TestCase("other/", ExpectedResult = 1)]
+    [TestCase("scratch/", ExpectedResult = 0)]
+    public async Task<int> File_WhoseDirectoryMovesDuringItsRelease_StaysOnlineIfThatExcludesIt(string folder)
+    {
+        var archive = new SimulatedArchive();
+        archive.Archive = archive.Archive with { Exclude = ["scratch/*"] };
+        archive.Volume.Write(10, "file", [1, 2, 3]);
+        await archive.ArchiveAsync();
+        archive.Store.Opening = key => archive.Volume.Folder =
+            key.Contains("/contents/", StringComparison.Ordinal) ? folder : archive.Volume.Folder;
+        return await archive.ReleaseAsync();
+    }
+
     [TestCase("/a/f", ExpectedResult = "1")]
     [TestCase("/a/f.mov", ExpectedResult = "2")]
     [TestCase("/a/b/f.mov", ExpectedResult = "kept")]
