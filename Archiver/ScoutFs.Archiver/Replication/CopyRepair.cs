@@ -105,7 +105,7 @@ internal sealed class CopyRepair(IArchiveVolume volume, ulong fsid, ContentsArch
                 : await check.RepairAsync(found.Store, fresh, cancellation);
             faults.Add(repair.State switch
             {
-                CopyState.Good => ($"{found.Message} It is copied again.", true),
+                CopyState.Good => ($"{found.Message} It is copied again.{advice}", true),
                 CopyState.Bad => ($"{found.Message}{advice}", false),
                 _ => ($"{found.Message} It cannot be repaired now: {repair.Message}", false),
             });
@@ -117,7 +117,7 @@ internal sealed class CopyRepair(IArchiveVolume volume, ulong fsid, ContentsArch
     }
 
     /// <summary>Copies a file into the first store again, if it is online and still has the data of a copy.</summary>
-    /// <returns>The new copy; or null, and a sentence to append to the fault.</returns>
+    /// <returns>The new copy or null, and a sentence to append to the fault.</returns>
     public async Task<(CopyRecord? Copy, string Advice)> CopyAgainAsync(
         ulong ino, CopyRecord copy, CancellationToken cancellationToken)
     {
@@ -133,9 +133,12 @@ internal sealed class CopyRepair(IArchiveVolume volume, ulong fsid, ContentsArch
                 return (null, " The file is offline: restore that object from a backup.");
             if (file.Tag is not { } tag || tag.Copy != copy || file.Inode.DataVersion != copy.Version)
                 return (null, " The file no longer uses that copy. Repeat the check after the archiver has run.");
-            return await new DataComparer(volume, contents).CheckAsync(file.Inode, copy, cancellationToken) is false
-                ? (null, " The file's data is corrupt too: restore that object from a backup.")
-                : (await contents.RepairAsync(fsid, file.Inode, tag, cancellationToken), "");
+            bool? matches = await new DataComparer(volume, contents).CheckAsync(file.Inode, copy, cancellationToken);
+            if (matches is false)
+                return (null, " The file's data is corrupt too: restore that object from a backup.");
+            return (
+                await contents.RepairAsync(fsid, file.Inode, tag, cancellationToken),
+                matches is null ? " Check the file: without the map, its data could not be compared first." : "");
         }
         catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
         {

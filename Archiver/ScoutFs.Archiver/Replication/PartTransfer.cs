@@ -237,7 +237,7 @@ internal sealed class PartTransfer(
             var (fresh, advice) = isOwn ? await _repair.CopyAgainAsync(ino, copy, cancellationToken) : (null, "");
             bool isRepaired = fresh is not null
                 && (target.IsFirst || (await _transfer.CopyAsync(target, [fresh], cancellationToken)).Count == 0);
-            report(isRepaired ? $"{fault} It is copied again." : fault + advice);
+            report(isRepaired ? $"{fault} It is copied again.{advice}" : fault + advice);
             if (!isRepaired)
                 _ = Interlocked.Increment(ref _lostCount);
             if (!isRepaired && isOwn)

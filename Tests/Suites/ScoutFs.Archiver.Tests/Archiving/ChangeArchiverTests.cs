@@ -230,6 +230,22 @@ internal sealed class ChangeArchiverTests
     }
 
     [Test]
+    public async Task Verify_WithoutTheMapOfASparseFile_SaysIfItCopiesUncheckedData([Values] bool hasOtherHoles)
+    {
+        var archive = new SimulatedArchive { Volume = { CountsHoles = true } };
+        archive.Volume.Write(10, "file", [.. new byte[4096], .. Bytes(5, 100)]);
+        await archive.ArchiveAsync();
+        archive.Store.Objects[KeysOfContents(archive)[^1]][^2] ^= 1;
+        if (hasOtherHoles)
+            archive.Volume.Corrupt(10, 0);
+
+        _ = await archive.VerifyAsync();
+
+        string said = archive.Said.Single(line => line.Contains("It is copied again", StringComparison.Ordinal));
+        Assert.That(said.Contains("could not be compared", StringComparison.Ordinal), Is.EqualTo(hasOtherHoles));
+    }
+
+    [Test]
     public async Task Excluded_Names_AreRecordedWithoutContents()
     {
         var archive = new SimulatedArchive();
