@@ -105,6 +105,12 @@ internal static class ReleasePolicies
             KeepFirst = Math.Max(one.KeepFirst, other.KeepFirst),
         });
 
+    /// <summary>Whether a release that was verified for other settings of the file also meets these.</summary>
+    public static bool IsSatisfiedBy(this ReleaseSettings settings, ReleaseSettings verified) =>
+        settings.Copies <= verified.Copies && settings.StatedCopies <= verified.StatedCopies
+        && settings.KeptBlocks <= verified.KeptBlocks && !settings.Stores.Except(verified.Stores).Any()
+        && settings.Placement?.Stores == verified.Placement?.Stores;
+
     /// <summary>The lowest minimum age and size of any directory: no file below these is a candidate.</summary>
     public static ReleaseSettings Loosest(this ReleaseSettings settings) => settings with
     {

@@ -58,6 +58,9 @@ internal sealed class SpaceReleaser(
     /// <summary>Whether a blocked operation needs the online data of a file.</summary>
     public Func<ulong, bool> IsHeld { get; init; } = _ => false;
 
+    /// <summary>Whether the running movers differ in their policies. A pass then ends.</summary>
+    public Func<bool> PoliciesDiffer { get; init; } = () => false;
+
     /// <summary>Whether more copies are verified concurrently in a distant store.</summary>
     public bool FollowsLatency { get; init; }
 
@@ -222,7 +225,10 @@ internal sealed class SpaceReleaser(
 
     private async Task<bool> IsRefusedAsync(CancellationToken cancellationToken)
     {
-        if (await LinuxReaders.WhyNotReleaseAsync(volume, _settings, cancellationToken) is not { } reason)
+        string? reason = PoliciesDiffer()
+            ? ReleasePolicies.Disagreement
+            : await LinuxReaders.WhyNotReleaseAsync(volume, _settings, cancellationToken);
+        if (reason is null)
             return false;
         report.Warn(reason);
         return IsRefused = true;
@@ -452,17 +458,16 @@ internal sealed class SpaceReleaser(
         // Checked last: a file may have been pinned, moved or given a rule while its copies were being verified.
         _ = await volume.GetPolicyAsync(isFresh: true, cancellationToken);
         var latest = await volume.DescribeAsync(releases.Keys, cancellationToken);
-        var verified = plans.ToLookup(plan => plan.Release.Inode.Ino, plan => plan.Policy.Placement?.Stores);
+        var verified = plans.ToLookup(plan => plan.Release.Inode.Ino, plan => plan.Policy);
         var kept = await KeptFiles.FindAsync(volume, latest, cancellationToken);
         foreach (var file in latest)
         {
-            if (kept.ContainsKey(file.Inode.Ino) || IsHeld(file.Inode.Ino)
-                || !await TryAsync(
-                    file.Inode.Ino, async () => !await _excluded.CoversAsync(volume, file, cancellationToken))
-                || await FindPolicyAsync(file.Inode, cancellationToken) is not { WhyKept: null } policy
-                || (settings is { IsOnlyDue: true } && policy.ReleaseAfter is null)
-                || !verified[file.Inode.Ino].Contains(policy.Placement?.Stores))
-                _ = releases.Remove(file.Inode.Ino);
+            ulong ino = file.Inode.Ino;
+            if (kept.ContainsKey(ino) || IsHeld(ino)
+                || await TryAsync(ino, () => DecideAsync(file, settings, cancellationToken))
+                    is not { IsAllowed: true, Policy: { } policy }
+                || !verified[ino].Any(policy.IsSatisfiedBy))
+                _ = releases.Remove(ino);
         }
 
         if (releases.Count > 0 && await IsRefusedAsync(cancellationToken))
@@ -545,10 +550,8 @@ internal sealed class SpaceReleaser(
             return null;
         }
 
-        bool isExcluded = await _excluded.CoversAsync(volume, found, cancellationToken);
-        var policy = await (settings ?? _settings).ForFileAsync(volume, inode, cancellationToken);
-        if (FilePlan.WhyNotRelease(inode, tag, isExcluded, settings is null ? null : policy, time.GetUtcNow())
-            is not null || inode.OnlineBlocks <= policy.KeptBlocks)
+        var (isAllowed, isExcluded, policy) = await DecideAsync(found, settings, cancellationToken);
+        if (!isAllowed)
         {
             // A file whose data has changed returns with its new copy, and must not be left out then.
             if (isExcluded || policy.WhyKept is not null || inode.Size < policy.MinSize
@@ -561,6 +564,16 @@ internal sealed class SpaceReleaser(
 
         var release = new FileRelease(inode, tag!.Copy!, found.Released, attribute, policy.KeptBlocks);
         return (release with { Placement = tag.Placement }, policy);
+    }
+
+    private async Task<(bool IsAllowed, bool IsExcluded, ReleaseSettings Policy)> DecideAsync(
+        InodeDescription file, ReleaseSettings? settings, CancellationToken cancellationToken)
+    {
+        bool isExcluded = await _excluded.CoversAsync(volume, file, cancellationToken);
+        var policy = await (settings ?? _settings).ForFileAsync(volume, file.Inode, cancellationToken);
+        string? reason = policy.WhyKept ?? FilePlan.WhyNotRelease(
+            file.Inode, file.Tag, isExcluded, settings is null ? null : policy, time.GetUtcNow());
+        return (reason is null && file.Inode.OnlineBlocks > policy.KeptBlocks, isExcluded, policy);
     }
 
     private async Task<bool> HasCopiesAsync(

@@ -254,6 +254,7 @@ internal sealed class Mover : IDisposable
             _volume, _life!.Number, _settings.Release, _settings.Archive.Exclude, _contents, _report, _time)
         {
             IsHeld = ino => _recalls.Space.IsHeld(ino) || _relief.IsWritten(ino),
+            PoliciesDiffer = () => _group!.PoliciesDiffer,
             WantedBlocks = () => _relief.WantedBlocks,
             FollowsLatency = _settings.Archive.FollowsLatency,
         };

@@ -1,7 +1,9 @@
 using System;
+using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Releasing;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Archiver.Volumes;
@@ -94,15 +96,47 @@ internal sealed class ReleasePoliciesTests
 
     [TestCase("other/", ExpectedResult = 1)]
     [TestCase("scratch/", ExpectedResult = 0)]
-    public async Task<int> File_WhoseDirectoryMovesDuringItsRelease_StaysOnlineIfThatExcludesIt(string folder)
+    [TestCase("two/", ExpectedResult = 0)]
+    [TestCase("offsite/", ExpectedResult = 0)]
+    [TestCase("head/", ExpectedResult = 0)]
+    [TestCase("large/", ExpectedResult = 0)]
+    public async Task<int> File_WhoseDirectoryMovesDuringItsRelease_FollowsTheNewPolicy(string folder)
     {
         var archive = new SimulatedArchive();
         archive.Archive = archive.Archive with { Exclude = ["scratch/*"] };
-        archive.Volume.Write(10, "file", [1, 2, 3]);
+        archive.Release = archive.Release with
+        {
+            Policies =
+            [
+                new("/two/") { Copies = 2 },
+                new("/offsite/") { Stores = ["offsite"] },
+                new("/head/") { KeepFirst = 4096 },
+                new("/large/") { MinSize = 1 << 20 },
+            ],
+        };
+        archive.Volume.Write(10, "file", [.. Enumerable.Repeat((byte)1, 9000)]);
         await archive.ArchiveAsync();
         archive.Store.Opening = key => archive.Volume.Folder =
             key.Contains("/contents/", StringComparison.Ordinal) ? folder : archive.Volume.Folder;
         return await archive.ReleaseAsync();
+    }
+
+    [Test]
+    public async Task Release_WhenTheArchiversBeginToDiffer_Stops()
+    {
+        var archive = new SimulatedArchive();
+        archive.Volume.Write(10, "file", [1, 2, 3]);
+        await archive.ArchiveAsync();
+        bool differ = false;
+        archive.Volume.AfterDescription = () => differ = true;
+        var releaser = new SpaceReleaser(
+            archive.Volume, SimulatedVolume.Fsid, archive.Release, [], archive.Contents, archive.Report, archive.Time)
+        {
+            PoliciesDiffer = () => differ,
+        };
+
+        Assert.That(await releaser.ReleaseAsync(SimulatedArchive.AllShares, default), Is.Zero);
+        Assert.That(archive.Said, Has.Some.Contain("release no files"));
     }
 
     [TestCase("/a/f", ExpectedResult = "1")]
