@@ -116,13 +116,13 @@ internal sealed class RuleRetention(
     /// <summary>Moves a limit back to the start of the longest period.</summary>
     public RetentionLimit Extend(RetentionLimit limit) => EarlierOf(limit, LimitOf(_longest));
 
-    /// <summary>Moves a limit back for the rules in the history of another volume.</summary>
+    /// <summary>Moves a limit back for these rules and those in the history of another volume.</summary>
     public async Task<RetentionLimit> ExtendAsync(RetentionLimit limit, ulong number, CancellationToken end)
     {
-        var (sets, isComplete) = await ListRecordedAsync(number, end);
+        var (sets, _) = await ListRecordedAsync(number, end);
         int days = sets.SelectMany(set => set.Policy.Rules)
             .Select(rule => Shortened.Contains(rule.Name) ? DaysOf(rule.Name, 0) : rule.KeepDays!.Value)
-            .Append(isComplete ? 0 : _longest).Max();
+            .Append(_longest).Max();
         await LoadAsync(days, end);
         return EarlierOf(limit, LimitOf(days));
     }

@@ -197,10 +197,10 @@ internal sealed class RuleHistories(World world, Node node)
         Require(!Has(Stores[0], raw) && Has(Stores[0], film), "--shorten deletes the wrong versions");
     }
 
-    public async Task RetireAsync()
+    public async Task RetireAsync(bool isLengthened = false)
     {
         var raw = Write("raw/take");
-        await RunAsync("policy", "set", "raw", "--folder", Node.PathOf("raw"), "--keep", "4d");
+        await SetRuleAsync(isLengthened ? "2d" : "4d");
         await RunAsync("run", "--once");
         Files.Remove("raw/take");
         await CleanDailyAsync(1);
@@ -210,12 +210,17 @@ internal sealed class RuleHistories(World world, Node node)
         _ = world.Guarantees.Destroyed.Add(0);
         world.Guarantees.Retire(0, isImmediate: false);
         await RunAsync("run", "--once");
+        if (isLengthened)
+            await SetRuleAsync("4d");
         Require((await RunAsync("policy", "list")).Prints("keep 4d"), "a rebuild loses a rule");
         await RunAsync("retire", state.Number);
-        await CleanDailyAsync(2);
+        await CleanDailyAsync(3);
         Require(Has(Stores[0], raw), "a retired volume expires before its rule allows");
-        await CleanDailyAsync(5);
+        await CleanDailyAsync(4);
         Require(!Has(Stores[0], raw), "a retired volume stays after the rule's period");
+
+        Task SetRuleAsync(string age) =>
+            RunAsync("policy", "set", "raw", "--folder", Node.PathOf("raw"), "--keep", age);
     }
 
     // Some of the containers that are merged have surplus copies, and the others were never replicated.
