@@ -93,8 +93,9 @@ internal readonly record struct PosixRights(uint Uid, uint Gid, uint Permissions
             mask |= permissions[i];
         }
 
+        // Linux ignores an ACL whose mask is empty, and would give the named parties the rights of others.
         if (parties.Length > 3)
-            entries.Add(ToEntry(PosixAclEntry.TagMask, mask));
+            entries.Add(ToEntry(PosixAclEntry.TagMask, mask != 0 ? mask : permissions[2]));
 
         // Sort in Linux order, which is the order that Samba hashes.
         entries.Sort(static (a, b) => (a.Tag.Value, a.Id.Value).CompareTo((b.Tag.Value, b.Id.Value)));

@@ -144,6 +144,9 @@ internal sealed class PosixRightsTests
     private static int Check(
         byte[] acl, uint owner, uint group, Person person, List<Ace> entries, string about)
     {
+        // Linux consults an ACL only if the mode has a bit of the group.
+        if (PosixAcl.ToMode(acl, 0) is var mode && (mode & 0x38) == 0)
+            acl = TestAcl.Of(mode);
         int given = 0;
         for (uint access = 1; access <= 7 && person.Uid is not null; access++)
         {
