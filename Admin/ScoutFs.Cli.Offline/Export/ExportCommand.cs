@@ -83,6 +83,7 @@ internal static class ExportCommand
             using var target = ExportTarget.Open(given[^1]);
             var summary = await CopyAsync(
                 session, console, target, top, parse.GetValue(offlineAsHoles), cancellationToken);
+            await session.Commit.RequireCurrentAsync(cancellationToken);
             summary.Print(console, target.Destination, parse.GetValue(isJson));
             return session.ExitCode;
         });
@@ -130,6 +131,7 @@ internal static class ExportCommand
             await writer.WriteAsync(top, session.ReportProblem, report, cancellationToken);
             return 0;
         });
+        await session.Commit.RequireCurrentAsync(cancellationToken);
         return session.ExitCode;
     }
 

@@ -42,6 +42,7 @@ internal static class VolumeCatCommand
             RequireReadable(file);
             await console.Output.FlushAsync(cancellationToken);
             await WriteAsync(session, file, console.OutputBytes, cancellationToken);
+            await session.Commit.RequireCurrentAsync(cancellationToken);
             return 0;
         });
         return command;

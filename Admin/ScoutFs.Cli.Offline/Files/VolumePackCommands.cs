@@ -139,7 +139,9 @@ internal static class VolumePackCommands
         return await WriteNewAsync(file, to => CliProgress.RunAsync(console, isShown: true, async progress =>
         {
             var bytes = new ByteProgress(progress, "packing", meta.SizeBytes + data.SizeBytes);
+            var commit = await VolumeCommit.ReadAsync(meta, cancellationToken);
             await PackedVolume.PackAsync(meta, data, to, bytes, cancellationToken);
+            await commit.RequireCurrentAsync(cancellationToken);
             return 0;
         }));
     }

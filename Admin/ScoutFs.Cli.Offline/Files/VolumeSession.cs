@@ -26,12 +26,16 @@ internal sealed class VolumeSession : IAsyncDisposable
         _meta = meta;
         _data = data;
         Volume = volume;
+        Commit = new VolumeCommit(meta, volume.Super.Header.Crc.Value);
         Reader = new VolumeReader(volume);
         Resolver = new PathResolver(Reader);
     }
 
     /// <summary>The volume.</summary>
     public OfflineVolume Volume { get; }
+
+    /// <summary>The last commit when it was opened.</summary>
+    public VolumeCommit Commit { get; }
 
     /// <summary>Reads inodes, directories and file data.</summary>
     public VolumeReader Reader { get; }

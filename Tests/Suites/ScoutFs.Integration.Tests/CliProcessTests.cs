@@ -63,6 +63,19 @@ internal sealed class CliProcessTests
         Assert.That(run.Output, Is.EqualTo("64\n"));
     }
 
+    [TestCase("true", "0\n")]
+    [TestCase("\"$S\" volume rm \"$A\" \"$B\" /large", "1\n")]
+    public async Task Cat_WhileTheVolumeCommits_Fails(string meanwhile, string status)
+    {
+        var run = await RunAsync($$"""
+            head -c 20M /dev/urandom | "$S" volume put "$A" "$B" - /large >/dev/null
+            "$S" volume cat "$A" "$B" /large | { head -c 1; {{meanwhile}}; cat; } >/dev/null
+            echo ${PIPESTATUS[0]}
+            """);
+        Assert.That(run.Output, Is.EqualTo(status), run.Error);
+        Assert.That(run.Error.Contains("changed during", StringComparison.Ordinal), Is.EqualTo(status != "0\n"));
+    }
+
     [TestCase("HUP")]
     [TestCase("TERM")]
     public async Task Put_SignalWhileItWaitsForInput_LeavesTheVolumeCleanly(string signal)
