@@ -198,7 +198,12 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     private async Task FillAsync(InodeRecord record, List<Place> places)
     {
         foreach (var place in places.Where(place => place.Existing != 0))
+        {
+            if (place.Existing != record.Ino && await RestoreMarker.IsHalfMadeAsync(volume, place.Existing, record))
+                throw new VolumeCallException(VolumeFault.Changed, RestoreMarker.HalfMade);
             Kept(new NamedFile(place.Path, place.Existing, IsOperand: false), record.Size, FileResult.Unchanged);
+        }
+
         if (places.FindAll(place => place.Existing == 0) is not [var first, ..] missing
             || await SkipMovedAsync(record, first))
             return;
@@ -237,8 +242,10 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         if (await volume.DescribeAsync([place.Existing], cancellationToken) is not [{ Inode.IsDirectory: true } found])
             throw new VolumeCallException(VolumeFault.Changed, "A file has the name of this directory. Rename it.");
         var (inode, isMarked) = (found.Inode, RestoreMarker.Of(found.Xattrs) == marker);
-        bool isBlank = User is null && inode.Ino != record.Ino
-            && RestoreMarker.IsBlank(inode.Mode, inode.Uid, inode.Size);
+
+        // After a rollback, another directory may have the same inode number.
+        bool isOther = User is null && (inode.Ino, inode.Crtime) != (record.Ino, record.Crtime);
+        bool isBlank = isOther && RestoreMarker.IsBlank(inode.Mode, inode.Uid, inode.Size);
         if (isBlank || (isMarked && inode.Uid == 0 && (inode.Mode & OthersAccess) == 0))
             return await MakeDirectoryAsync(record, place with { IsResumed = true }, marker);
         if (User is not null && !place.IsWritable
@@ -248,9 +255,8 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
                 VolumeFault.Changed, "It is not a writable directory of yours. If you may write it, name it instead.");
         }
 
-        // A user who creates a directory with the name of a deleted one must not gain access to its files. After a
-        // rollback, it may even get the same inode number.
-        if (User is null && (inode.Ino, inode.Crtime) != (record.Ino, record.Crtime) && AdmitsOthers(found, record))
+        // A user who creates a directory with the name of a deleted one must not gain access to its files.
+        if (isOther && AdmitsOthers(found, record))
         {
             throw new VolumeCallException(
                 VolumeFault.Changed,

@@ -121,6 +121,11 @@ internal sealed class PathRestore(
             return exists;
         if (existing is { IsDirectory: false })
         {
+            if (RestoreMarker.IsBlank(existing.Mode, existing.Uid, 0)
+                && (await search.FindAsync(path, cancellationToken)).History is { } known
+                && Select(known, null) is { } former && former.Ino != existing.Ino
+                && await RestoreMarker.IsHalfMadeAsync(volume, existing.Ino, former))
+                return $"{target}: {RestoreMarker.HalfMade}";
             output.Add(new NamedFile(path, existing.Ino, IsOperand: true), existing.Size, FileResult.Unchanged);
             return null;
         }
@@ -137,9 +142,7 @@ internal sealed class PathRestore(
         if (history is null)
             return failure;
         long time = wanted.At ?? long.MaxValue;
-        var record = wanted.Version is null
-            ? history.At(time, interrupted?.Ino)
-            : history.Versions.FirstOrDefault(version => version.Id == wanted.Version)?.Record;
+        var record = Select(history, interrupted?.Ino);
         if (record is null || record.Ino != (interrupted?.Ino ?? record.Ino))
         {
             return "The archive has no such version. \"scoutfs-archiver versions\" lists those that it has."
@@ -194,6 +197,10 @@ internal sealed class PathRestore(
             return $"Cannot create {target}: {exception.Message}";
         }
     }
+
+    private InodeRecord? Select(PathHistory history, ulong? interrupted) => wanted.Version is null
+        ? history.At(wanted.At ?? long.MaxValue, interrupted)
+        : history.Versions.FirstOrDefault(version => version.Id == wanted.Version)?.Record;
 
     // The directory of a new path, or 0; its stored name; and the inode that has that name.
     private async Task<(ulong Parent, string Name, InodeState? Existing)> LocateAsync(

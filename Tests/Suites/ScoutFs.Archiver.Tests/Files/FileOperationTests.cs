@@ -329,6 +329,32 @@ internal sealed class FileOperationTests
         }
     }
 
+    [Test]
+    public async Task RestoreOfMissingFiles_RepeatedAfterAnInterruption_NamesTheUnfinishedFile()
+    {
+        await _archive.ArchiveAsync();
+        _archive.Volume.Delete(Ino);
+        var catalogue = new CatalogueScan(_archive.Store, SimulatedVolume.Fsid);
+        var tree = await CatalogueTree.FindAsync(catalogue, 1, long.MaxValue, long.MaxValue, CancellationToken.None);
+        var root = (await _archive.Volume.FindInodeAsync(1, CancellationToken.None))!;
+        var restorer = new InodeRestorer(_archive.Volume, _archive.Contents) { IsBorrowing = true };
+        Task<ulong> RunAsync() =>
+            new TreeRestore(_archive.Volume, restorer, now: 0, (_, reason) => _archive.Said.Add(reason))
+                .RestoreTreeAsync(
+                    new InodeRecord { Ino = 1, Time = 0, Mode = root.Mode, Crtime = root.Crtime },
+                    tree,
+                    new TreeRestore.Place(1, "", "") { Existing = 1 },
+                    new RestoreMarker(1, ""),
+                    _ => Task.FromResult(true),
+                    CancellationToken.None);
+
+        _archive.Volume.SettingAttributes = _ => throw new OperationCanceledException();
+        _ = await Assert.CatchAsync<OperationCanceledException>(RunAsync);
+        _archive.Volume.SettingAttributes = _ => { };
+        _ = await RunAsync();
+        Assert.That(_archive.Said, Has.One.EqualTo(RestoreMarker.HalfMade));
+    }
+
     private TreeRestore MakeTreeRestore(bool isResuming) => new(
         _archive.Volume,
         new InodeRestorer(_archive.Volume, _archive.Contents) { IsBorrowing = true },
