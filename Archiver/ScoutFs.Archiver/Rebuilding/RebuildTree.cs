@@ -15,7 +15,7 @@ namespace ScoutFs.Archiver.Rebuilding;
 /// after <see cref="PlaceTwinsAsync"/>.</summary>
 /// <remarks>A place depends only on the catalogue, so every run and every node chooses the same. An inode whose parent
 /// is not in the catalogue, or whose name another inode has taken, is placed in "lost+found" under its inode number.
-/// </remarks>
+/// If the lost volume had that name, whose permissions may be wide, the directory gets a number appended.</remarks>
 internal sealed class RebuildTree(IArchiveVolume volume, RebuildResult result, Action<string> report) : IDisposable
 {
     /// <summary>The directory of inodes without a place.</summary>
@@ -27,6 +27,9 @@ internal sealed class RebuildTree(IArchiveVolume volume, RebuildResult result, A
 
     // New inode numbers of recently used directories, by their old ones.
     private readonly ConcurrentDictionary<ulong, ulong> _recent = new();
+
+    // The entries of the lost volume's root that begin like Lost.
+    private readonly HashSet<string> _taken = new(StringComparer.OrdinalIgnoreCase);
 
     // Guards the creation of directories, the new numbers in the table, and _missCount.
     private readonly SemaphoreSlim _mutex = new(1);
@@ -55,7 +58,12 @@ internal sealed class RebuildTree(IArchiveVolume volume, RebuildResult result, A
         {
             see(record);
             foreach (var link in record.Links)
+            {
                 hashes.Add(NameConflictResolver.FoldedHashOf(link), sizeof(ulong));
+                if (link.Directory == RootIno && link.Name.StartsWith(Lost, StringComparison.OrdinalIgnoreCase))
+                    _ = _taken.Add(link.Name);
+            }
+
             if (record.ToState().IsDirectory)
                 Directories.Add(record);
         }
@@ -188,7 +196,10 @@ internal sealed class RebuildTree(IArchiveVolume volume, RebuildResult result, A
     private async Task<(ulong, string)> FindLostPlaceAsync(InodeRecord record, CancellationToken cancellationToken)
     {
         var lost = new InodeRecord { Ino = 0, Time = 0, Mode = DirectoryMode };
-        var (directory, _) = await CreateDirectoryAsync(RootIno, Lost, lost, cancellationToken);
+        string name = Lost;
+        for (int number = 2; _taken.Contains(name); number++)
+            name = $"{Lost}.{number}";
+        var (directory, _) = await CreateDirectoryAsync(RootIno, name, lost, cancellationToken);
         return (directory, record.Ino.ToString(CultureInfo.InvariantCulture));
     }
 }

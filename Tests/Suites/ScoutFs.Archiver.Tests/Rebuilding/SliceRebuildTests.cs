@@ -111,6 +111,17 @@ internal sealed class SliceRebuildTests
     }
 
     [Test]
+    public async Task InodeWithoutAPlace_BesideTheLostVolumesOwnLostAndFound_GetsANewDirectory()
+    {
+        var own = Directory(30, 1);
+        InodeRecord[] records = [own with { Links = [own.Links[0] with { Name = "lost+found" }] }, Directory(31, 99)];
+        using var tree = new RebuildTree(Volume, new RebuildResult(), _ => { });
+        await tree.ReadAsync(records.ToAsyncEnumerable(), _ => { }, None);
+        _ = await tree.MakeDirectoryAsync(31, None);
+        Assert.That(_created, Is.EquivalentTo(new (ulong, string)[] { (1, "lost+found.2"), (100, "31") }));
+    }
+
+    [Test]
     public void Plan_OfManyInodes_HasFewSlicesThatCoverThem()
     {
         using var plan = new RebuildPlan(1, 2);
