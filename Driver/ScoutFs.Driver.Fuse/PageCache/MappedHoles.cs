@@ -90,9 +90,9 @@ internal sealed class MappedHoles(FileSystem fs)
         }
     }
 
-    // The recall of an offline file reports a full volume itself.
+    // A recall reports a full volume itself, but it leaves holes as they are.
     private static bool IsSparse(in InodeItem item) =>
-        item.OfflineBlocks == 0UL && item.OnlineBlocks < FileIoContext.BlocksOf(item.Size);
+        item.OnlineBlocks.Value + item.OfflineBlocks.Value < FileIoContext.BlocksOf(item.Size);
 
     // The thread sleeps outside a system call.
     private static bool IsPageFault(ReadOnlySpan<byte> line, Architecture _) => line.StartsWith("-1 "u8);

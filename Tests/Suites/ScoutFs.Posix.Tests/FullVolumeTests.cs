@@ -13,8 +13,12 @@ public sealed class FullVolumeTests
     private const int Page = 4096, Distance = 32 << 20;
     private const int KilledByBusError = 128 + 7;
 
-    [Test]
-    public async Task PageFault_InAWritableHole_RaisesSigbus([Values] bool isCluster, [Values(0, 8)] int freePages)
+    [TestCase(false, 0, false)]
+    [TestCase(false, 8, false)]
+    [TestCase(false, 0, true)]
+    [TestCase(true, 0, false)]
+    [TestCase(true, 8, false)]
+    public async Task PageFault_InAWritableHole_RaisesSigbus(bool isCluster, int freePages, bool hasOfflineData)
     {
         await using TestCluster? cluster = isCluster ? await TestCluster.MountAsync(count: 2) : null;
         await using TestVolume? volume = isCluster ? null : await TestVolume.MountAsync();
@@ -22,6 +26,12 @@ public sealed class FullVolumeTests
         using OpenFile file = root.Open("file", O_CREAT | O_RDWR), filler = root.Open("filler", O_CREAT | O_WRONLY);
         file.Truncate(4 * Distance).Ok();
         file.Fallocate(Allocation.Extend, 0, Page).Ok();
+        if (hasOfflineData)
+        {
+            file.WriteAt(Distance / 2, "data").Ok();
+            file.Release(Distance / 2, Page, file.StatMore().Version).Ok();
+        }
+
         using OpenFile spare = root.Open("spare", O_CREAT | O_WRONLY);
         spare.Fallocate(Allocation.Extend, 0, (1 + freePages) * Page).Ok();
         for (long end = 0, step = 16L << 30; step >= Page; step /= 2)

@@ -113,7 +113,8 @@ internal sealed class Peer : IDisposable
     /// <summary>Waits for the end of the process; 128 and more is the signal that killed it.</summary>
     public int WaitForExit()
     {
-        _process.WaitForExit();
+        if (!_process.WaitForExit(TimeSpan.FromMinutes(2)))
+            Assert.Fail($"After two minutes {Describe()}.");
         return _process.ExitCode;
     }
 
