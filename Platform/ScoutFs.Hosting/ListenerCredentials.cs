@@ -6,6 +6,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using ScoutFs.Platform.Files;
 using ScoutFs.Platform.Permissions;
 
 namespace ScoutFs.Hosting;
@@ -42,19 +43,7 @@ public sealed class ListenerCredentials
         ',',
         new[] { settings.Certificate, settings.Key, settings.ClientCa, settings.TokenFile }
             .Where(static path => path.Length > 0)
-            .Select(static path =>
-            {
-                try
-                {
-                    // Renewal tools often replace the target of a link.
-                    using var file = File.OpenHandle(path, share: FileShare.ReadWrite | FileShare.Delete);
-                    return File.GetLastWriteTimeUtc(file).Ticks;
-                }
-                catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-                {
-                    return 0;
-                }
-            }));
+            .Select(static path => WriteTime.Of(path).Ticks));
 
     /// <summary>Whether a request's Authorization header has the token, or no token is required.</summary>
     public bool Admits(string authorization) => _tokenHash is null

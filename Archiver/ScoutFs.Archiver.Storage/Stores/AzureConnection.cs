@@ -13,6 +13,7 @@ using Azure.Identity;
 using Azure.Storage;
 using Azure.Storage.Blobs;
 using Azure.Storage.Blobs.Models;
+using ScoutFs.Platform.Files;
 using ScoutFs.Platform.Permissions;
 
 namespace ScoutFs.Archiver.Stores;
@@ -118,7 +119,7 @@ internal sealed class AzureConnection(AzureLocation place, SecretFiles files, Ht
     // Keys are rotated and tokens expire, so a changed file takes effect at once.
     private BlobContainerClient Connect()
     {
-        var written = place.CredentialsFile.Length > 0 ? File.GetLastWriteTimeUtc(place.CredentialsFile) : default;
+        var written = place.CredentialsFile.Length > 0 ? WriteTime.Of(place.CredentialsFile) : default;
         lock (_mutex)
         {
             if (_current?.Written != written)

@@ -3,6 +3,7 @@ using System.IO;
 using System.Threading;
 using Amazon.Runtime;
 using Amazon.Runtime.CredentialManagement;
+using ScoutFs.Platform.Files;
 using ScoutFs.Platform.Permissions;
 
 namespace ScoutFs.Archiver.Stores;
@@ -62,14 +63,14 @@ internal static class S3Credentials
         private readonly Lock _mutex = new();
 
         // Guarded by _mutex.
-        private DateTime _written = File.GetLastWriteTimeUtc(path);
+        private DateTime _written = WriteTime.Of(path);
         private AWSCredentials _current = ReadFile(path, profile);
 
         public override ImmutableCredentials GetCredentials()
         {
             lock (_mutex)
             {
-                var written = File.GetLastWriteTimeUtc(path);
+                var written = WriteTime.Of(path);
                 if (written != _written)
                     (_current, _written) = (ReadFile(path, profile), written);
                 return _current.GetCredentials();

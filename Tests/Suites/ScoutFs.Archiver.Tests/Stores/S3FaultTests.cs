@@ -216,17 +216,19 @@ internal sealed class S3FaultTests
             Throws.TypeOf<StoreException>().With.Message.Contain("--region"));
     }
 
-    [Test]
-    public async Task SessionToken_RenewedInItsFile_IsUsed()
+    [TestCase(false)]
+    [TestCase(true, IncludePlatform = "Linux")]
+    public async Task SessionToken_RenewedInItsFile_IsUsed(bool isLinked)
     {
         string file = Path.GetTempFileName();
+        string named = isLinked ? File.CreateSymbolicLink(file + ".link", file).FullName : file;
         try
         {
             const string Keys = "[default]\naws_access_key_id=id\naws_secret_access_key=secret\naws_session_token=";
             await File.WriteAllTextAsync(file, Keys + "first");
             File.SetLastWriteTimeUtc(file, DateTime.UnixEpoch);
             using var server = new ScriptedS3 { Respond = _ => ScriptedS3.Response(200, "") };
-            using var store = server.OpenStore(Patient, S3Credentials.Read(file, "default"));
+            using var store = server.OpenStore(Patient, S3Credentials.Read(named, "default"));
             await WriteAsync(store);
             await File.WriteAllTextAsync(file, Keys + "second");
             await WriteAsync(store);
@@ -234,6 +236,7 @@ internal sealed class S3FaultTests
         }
         finally
         {
+            File.Delete(named);
             File.Delete(file);
         }
     }
