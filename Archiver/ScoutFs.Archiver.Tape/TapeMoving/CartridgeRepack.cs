@@ -49,8 +49,10 @@ internal sealed class CartridgeRepack(TapePool pool, TapeWriter writer, CacheEvi
                 : "Insert it, and repeat the command."));
         }
 
-        if (listed is not null)
-            await RequireRestUnneededAsync(cartridge, listed, end);
+        // While the cartridge is outside, the cache answers for all files except those that a scan could not read.
+        listed ??= [.. Enumerable.Range(1, cartridge.LastFile)
+            .Concat(await Cache.ListIndexesAsync(cartridge.Label, end)).Except(cartridge.UnknownFiles ?? [])];
+        await RequireRestUnneededAsync(cartridge, listed, end);
         await writer.FlushAsync(isForced: true, end);
         _ = await pool.UpdateAsync(barcode, one => one with { State = CartridgeState.Empty, Note = null }, end);
         await writer.FlushAsync(isForced: false, end);
@@ -184,7 +186,8 @@ internal sealed class CartridgeRepack(TapePool pool, TapeWriter writer, CacheEvi
                 continue;
             throw TapePool.Refusal(
                 $"The file {file} of {cartridge.Barcode} is unreadable, and may have data that no other cartridge has. "
-                + "Clean the drives, and try again; or give the cartridge up with \"tape forget\".");
+                + (pool.Library.Has(cartridge.Barcode) ? "Clean the drives" : "Insert it")
+                + ", and try again; or give the cartridge up with \"tape forget\".");
         }
     }
 }

@@ -31,6 +31,7 @@ internal sealed class DefectCases(TapeAdministrator admin) : TapeHistory(admin)
         Case("13-drive/media-type-is-remembered", one => one.RememberTypeAsync()),
         Case("13-drive/only-good-one-has-failed-last", one => one.FailGoodDriveOnceAsync()),
         Case("13-drive/disable", one => one.DisableAsync()),
+        Case("13-drive/disable-without-changer", one => one.DisableSingleAsync()),
         Case("13-drive/disabled-with-a-wanted-cartridge", one => one.WantStuckAsync()),
         Case("13-cartridge/unwritable", one => one.FailCartridgeAsync()),
         Case("13-cartridge/unreadable-beside-dead-drive", one => one.ScratchAsync(Defect.Dead)),
@@ -169,6 +170,18 @@ internal sealed class DefectCases(TapeAdministrator admin) : TapeHistory(admin)
         _ = await ExpectAsync(1, "tape flush", "All drives are disabled");
         _ = await ExpectAsync(1, "status", "All drives are disabled");
         Admin.Tapes.Plan(ScsiFault.None);
+        _ = await ExpectAsync(0, $"tape enable {drive.Path}");
+        await EndAsync();
+    }
+
+    private async Task DisableSingleAsync()
+    {
+        await BeginAsync(new() { HasChanger = false });
+        var drive = Room.Drives.Single(one => one.Cartridge is not null);
+        Admin.HasOperator = false;
+        _ = await ExpectAsync(0, $"tape disable {drive.Path}");
+        Require(drive is { IsEjected: true, Reservations.Holder: null }, "a disabled drive is not free");
+        Admin.HasOperator = true;
         _ = await ExpectAsync(0, $"tape enable {drive.Path}");
         await EndAsync();
     }

@@ -137,6 +137,9 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
         await Admin.RecoverAsync(Cache, () => Admin.RunAsync("tape recover --partial"));
         _ = await ExpectAsync(1, $"tape verify {First}", "unreadable indexes");
         _ = await ExpectAsync(1, $"tape repack {First}", "may have data");
+        _ = await ExpectAsync(0, $"tape export {First}");
+        _ = await ExpectAsync(1, $"tape repack {First}", "may have data");
+        _ = await ExpectAsync(0, "tape import");
         await UnchangedAsync(Room[First], () => ExpectAsync(1, $"tape reuse {First}"));
         Admin.Guarantees.Damage(() => block.IsUnreadable = false);
         _ = await ExpectAsync(0, $"tape repack {First}");
