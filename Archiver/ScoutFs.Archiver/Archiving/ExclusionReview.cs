@@ -44,11 +44,13 @@ internal sealed class ExclusionReview(
     }
 
     /// <summary>Checks all archived files if the patterns or name rules are new. That also finds excluded files that
-    /// are not in the index: those of an older archiver, and of a volume of format version 1.</summary>
+    /// are not in the index: those of an older archiver, and of a volume of format version 1, where new rules count
+    /// too.</summary>
     public async Task ApplyPolicyAsync(ulong fsid, ChangePositions positions, CancellationToken cancellationToken)
     {
         bool ignoresCase = (await volume.GetNamesAsync(cancellationToken)).Shared.IgnoresCase;
-        string policy = (ServesGateway ? "versitygw\n" : "") + (ignoresCase ? "ignore case\n" : "") + _policy;
+        string policy = (ServesGateway ? "versitygw\n" : "") + (ignoresCase ? "ignore case\n" : "") + _policy
+            + (volume.HasIndex ? "" : _rules.Before + _rules.Last);
         if (await store.ReadTextAsync(ArchiveKeys.Policy(fsid), cancellationToken) == policy)
             return;
         ulong committed = await volume.GetCommittedSeqAsync(cancellationToken);

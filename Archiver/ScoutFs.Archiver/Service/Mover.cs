@@ -294,6 +294,8 @@ internal sealed class Mover : IDisposable
             if (!await review.IsDueAsync(_time.GetElapsedTime(last) >= delay, cancellationToken))
                 continue;
             await review.ReviewAsync(_shares, cancellationToken);
+            if (!_volume.HasIndex)
+                await review.ApplyPolicyAsync(_life!.Number, _positions, cancellationToken);
             last = _time.GetTimestamp();
             var rest = _time.GetElapsedTime(start) * 9;
             delay = rest > _settings.Archive.MaxDelay ? rest : _settings.Archive.MaxDelay;

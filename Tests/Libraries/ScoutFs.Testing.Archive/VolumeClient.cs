@@ -28,6 +28,8 @@ internal abstract class VolumeClient(VolumeModel volume, int mount, string archi
 
     ulong IArchiveVolume.Fsid => _volume.Fsid;
 
+    public bool HasIndex { get; set; } = true;
+
     public abstract string MountPoint { get; }
 
     /// <summary>The <see cref="VolumeModel.Rid"/> that the calls are bound to; null: any.</summary>
@@ -174,7 +176,7 @@ internal abstract class VolumeClient(VolumeModel volume, int mount, string archi
             end);
 
     public IAsyncEnumerable<ulong> ListExcludedAsync(CancellationToken end) =>
-        StreamAsync(() => Search(inode => inode.Indexed.Contains(ReleaseIndex.Excluded)), end);
+        StreamAsync(() => Search(inode => HasIndex && inode.Indexed.Contains(ReleaseIndex.Excluded)), end);
 
     public IAsyncEnumerable<ulong> ListMarkedAsync(CancellationToken end) =>
         StreamAsync(() => Search(inode => inode.Xattrs.ContainsKey(InodeDescription.DamagedXattr)), end);

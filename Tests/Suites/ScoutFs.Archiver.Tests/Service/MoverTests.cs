@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
@@ -232,6 +233,22 @@ internal sealed class MoverTests
         await RunOnceAsync(archive);
         Assert.That(await ListAsync(archive, Fsid), Is.EqualTo(["old 01", "out 02"]));
         Assert.That(await archive.Volume.ListExcludedAsync(None).ToListAsync(), Is.Empty);
+    }
+
+    [Test]
+    public async Task File_WhoseExcludingRuleIsRemoved_GetsACopy([Values] bool hasIndex)
+    {
+        var archive = await BeginAsync();
+        archive.Volume.HasIndex = hasIndex;
+        string xattr = VolumePolicy.XattrOf("none");
+        byte[] rule = Encoding.UTF8.GetBytes(VolumePolicy.TextOf(new DirectoryPolicy("/") { IsCopied = false }));
+        await archive.Volume.SetXattrAsync(SimulatedVolume.RootIno, xattr, rule, None);
+        archive.Volume.Write(11, "out", [2]);
+        await RunOnceAsync(archive);
+        Assert.That(await ListAsync(archive, Fsid), Is.EqualTo(["old 01"]));
+        await archive.Volume.RemoveXattrAsync(SimulatedVolume.RootIno, xattr, None);
+        await RunOnceAsync(archive);
+        Assert.That(await ListAsync(archive, Fsid), Is.EqualTo(["old 01", "out 02"]));
     }
 
     [Test]
