@@ -108,8 +108,8 @@ internal static class VerifyCommand
                 report("Other processes of this verification found faults, or left out a store. See their output.");
             totals = totals.Add(new CheckTotals(Faults: repair.RepairedCount, Repaired: repair.RepairedCount));
 
-            // The check reads only the records that it needs, and no index.
-            if (!isIntact && totals.Faults == totals.Repaired)
+            // The check reads only the records and copies that it needs, and no index.
+            if ((!isIntact || replicator.LostCount > 0) && totals.Faults == totals.Repaired)
                 totals = totals.Add(new CheckTotals(Faults: 1));
             if (replicator.ObjectCount > 0)
                 report($"Replication was behind: {replicator.ObjectCount} objects were copied between the stores.");

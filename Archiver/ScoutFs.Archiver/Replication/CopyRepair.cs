@@ -107,7 +107,8 @@ internal sealed class CopyRepair(IArchiveVolume volume, ulong fsid, ContentsArch
             {
                 CopyState.Good => ($"{found.Message} It is copied again.{advice}", true),
                 CopyState.Bad => ($"{found.Message}{advice}", false),
-                _ => ($"{found.Message} It cannot be repaired now: {repair.Message}", false),
+                _ => ($"{found.Message} It cannot be repaired now: {repair.Message}{(fresh is null ? "" : advice)}",
+                    false),
             });
         }
 

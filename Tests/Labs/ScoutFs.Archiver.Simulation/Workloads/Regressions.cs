@@ -52,6 +52,7 @@ internal sealed class Regressions(World world)
         ("rebuild-repeated-at-other-time", 1, one => one.Rebuilds.RepeatWithOtherTimeAsync(isInterrupted: false)),
         ("removal-after-rebuild", 2, one => one.Rebuilds.RemoveOnlyCopyAsync()),
         ("repair-on-full-store", 1, one => one.RepairOnFullStoreAsync()),
+        ("verify-replicates-loss", 2, one => one.VerifyBesideLostCopyAsync()),
         ("inherited-copy", 2, one => one.VerifyInheritedCopyAsync()),
         ("rule-keeps", 2, one => one.Rules.KeepAsync(isIncremental: false)),
         ("rule-keeps-incrementally", 1, one => one.Rules.KeepAsync(isIncremental: true)),
@@ -69,6 +70,7 @@ internal sealed class Regressions(World world)
         ("rule-shortened", 1, one => one.Rules.ShortenAsync()),
         ("rule-of-retired-volume", 1, one => one.Rules.RetireAsync()),
         ("rule-of-retired-volume-in-two-stores", 2, one => one.Rules.RetireAsync()),
+        ("rule-lengthened-after-rebuild", 1, one => one.Rules.RetireAsync(isLengthened: true)),
         ("rule-and-merges", 2, one => one.Rules.MergeAsync()),
         ("rule-and-shared-container", 2, one => one.Rules.DropHalfOfContainerAsync()),
         ("rule-and-bad-copy", 2, one => one.Rules.DropBesideDamageAsync()),
@@ -449,6 +451,19 @@ internal sealed class Regressions(World world)
         await ExpectAsync(1, _node.Release("large"));
         world.RestoreService();
         await ExpectAsync(1, _node.Status());
+    }
+
+    private async Task VerifyBesideLostCopyAsync()
+    {
+        Store.IsDown = true;
+        Files.Write("late", Applications.LargeBytes);
+        await ExpectAsync(1, _node.RunOnce());
+        var copy = Volume.Find("late")!.Tag!.Copy!;
+        Files.Write("late", Applications.SmallBytes);
+        await ExpectAsync(1, _node.RunOnce());
+        world.Damage(world.Site.Stores[0], copy.Key, Fault.Missing, 0, (long)copy.Bytes);
+        world.RestoreService();
+        await ExpectAsync(1, new Request(_node, "verify", Node.PathOf("small")));
     }
 
     private async Task VerifyInheritedCopyAsync()
