@@ -13,8 +13,9 @@ namespace ScoutFs.PowerShell.Archive;
     + "the data is lost.")]
 [Example(
     @"$file = Get-ScoutFsFile S:\film.mov; Copy-Item S:\film.mov T:\film.copy -ErrorAction Stop; "
-    + "$file | Invoke-ScoutFsRelease",
-    "Read the version before copying, so that nothing is released if the file changes during the copy")]
+    + @"try { $copy = [IO.File]::OpenWrite(""T:\film.copy""); $copy.Flush($true); $file | Invoke-ScoutFsRelease } "
+    + "finally { $copy.Dispose() }",
+    "Read the version before copying, so that nothing is released if the file changes, and make the copy durable")]
 public sealed class InvokeReleaseCommand : FileVersionCmdlet
 {
     private const int BlockBytes = 4096;

@@ -5518,13 +5518,13 @@
     <command:details>
       <command:name>Invoke-ScoutFsArchiverRelease</command:name>
       <maml:description>
-        <maml:para>Frees the blocks of archived files after verifying their copies, whatever their age and size.</maml:para>
+        <maml:para>Frees the blocks of archived files that have verified copies, whatever their age and size.</maml:para>
       </maml:description>
       <command:verb>Invoke</command:verb>
       <command:noun>ScoutFsArchiverRelease</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Frees the blocks of archived files after verifying their copies, whatever their age and size. Pinned and excluded files stay online.</maml:para>
+      <maml:para>Frees the blocks of archived files that have verified copies, whatever their age and size. Pinned and excluded files stay online.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -5784,8 +5784,8 @@
     <command:returnValues />
     <command:examples>
       <command:example>
-        <maml:title>Example 1: Read the version before copying, so that nothing is released if the file changes during the copy</maml:title>
-        <dev:code>$file = Get-ScoutFsFile S:\film.mov; Copy-Item S:\film.mov T:\film.copy -ErrorAction Stop; $file | Invoke-ScoutFsRelease</dev:code>
+        <maml:title>Example 1: Read the version before copying, so that nothing is released if the file changes, and make the copy durable</maml:title>
+        <dev:code>$file = Get-ScoutFsFile S:\film.mov; Copy-Item S:\film.mov T:\film.copy -ErrorAction Stop; try { $copy = [IO.File]::OpenWrite("T:\film.copy"); $copy.Flush($true); $file | Invoke-ScoutFsRelease } finally { $copy.Dispose() }</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
