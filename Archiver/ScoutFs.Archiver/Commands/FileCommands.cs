@@ -27,7 +27,7 @@ internal static class FileCommands
         host,
         "release",
         "released",
-        "Frees the blocks of archived files after verifying their copies, whatever their age and size.",
+        "Frees the blocks of archived files that have verified copies, whatever their age and size.",
         Verb.ReleaseUnpinned,
         FileOperations.MakeReleasingAsync);
 

@@ -161,8 +161,8 @@ public sealed class TapeLibrary : IDisposable
             $"disabling {drive}",
             async bay =>
             {
-                if (_robot is not null && bay is { Barcode: not null, Health.IsDisabled: false })
-                    failure = await bay.TryAsync(() => _robot.UnloadAsync(bay, end));
+                if (bay is { Barcode: not null, Health.IsDisabled: false })
+                    failure = await bay.TryAsync(() => EmptyAsync(bay, end));
                 await bay.ReleaseAsync();
                 bay.Health = bay.Health with { IsDisabled = true };
             },
@@ -247,12 +247,10 @@ public sealed class TapeLibrary : IDisposable
         async bay =>
         {
             if (bay.Barcode == barcode)
-                await (_robot?.UnloadAsync(bay, end) ?? bay.UnloadAsync());
+                await EmptyAsync(bay, end);
             else if (_robot is null)
                 throw new TapeException(TapeFault.Refused, $"{barcode} is not in the drive {bay.Name}.");
-            if (_robot is null)
-                bay.Barcode = null;
-            else
+            if (_robot is not null)
                 await _robot.ExportAsync(barcode, end);
         },
         end);
@@ -301,6 +299,13 @@ public sealed class TapeLibrary : IDisposable
     {
         _bays.ForEach(bay => bay.Dispose());
         _robot?.Dispose();
+    }
+
+    private async Task EmptyAsync(DriveBay bay, CancellationToken end)
+    {
+        await (_robot?.UnloadAsync(bay, end) ?? bay.UnloadAsync());
+        if (_robot is null)
+            bay.Barcode = null;
     }
 
     private DriveBay FindBay(string drive) => _bays.Find(one => one.Name == drive)
