@@ -99,7 +99,7 @@ internal sealed class SurplusCopies(
         {
             if (!await HasAsync(copy, end) || _kept.Contains(copy.Key))
                 continue;
-            string? obstacle = await FindNewRuleAsync(ino, copy, end)
+            string? obstacle = await FindNewRuleAsync(ino, copy, placement, end)
                 ?? await FindObstacleAsync(check, copy, placement, end);
             if (obstacle is not null)
                 (_obstacle, _) = (obstacle, _kept.Add(copy.Key));
@@ -113,15 +113,16 @@ internal sealed class SurplusCopies(
         : _candidates.TryGetValue(copy.Key, out bool isThere) ? isThere
         : _candidates[copy.Key] = await _containers.FindCurrentAsync(copy.Key, end) is not null;
 
-    private async Task<string?> FindNewRuleAsync(ulong ino, CopyRecord copy, CancellationToken end)
+    private async Task<string?> FindNewRuleAsync(ulong ino, CopyRecord copy, Placement recorded, CancellationToken end)
     {
         string? fault = null;
         var found = await volume.PeekEachAsync([ino], VolumeQueries.Noting((_, cause) => fault = cause.Message), end);
         if (found is not [var file] || (file.Inode.DataVersion != copy.Version && file.Tag?.Copy?.Key != copy.Key))
             return fault;
         var placements = await Placements.FindAsync(volume, found, end);
-        return Placement.Includes(placements.GetValueOrDefault(ino), replica.Label)
-            ? $"{await volume.NameAsync(ino, end)} belongs there again, which the archiver has not recorded yet. "
+        return first.Set.Holding(placements.GetValueOrDefault(ino))
+            .FirstOrDefault(store => !Placement.Includes(recorded, store.Label)) is { Label.Name: var name }
+            ? $"{await volume.NameAsync(ino, end)} now belongs in \"{name}\", which the archiver has not recorded yet. "
                 + "Repeat the command when \"scoutfs-archiver usage\" says that all changes are counted."
             : null;
     }

@@ -64,6 +64,7 @@ internal sealed class Regressions(World world)
         ("rule-and-expired-time", 1, one => one.Rules.RestoreExpiredTimeAsync()),
         ("rule-in-damaged-part", 1, one => one.Rules.CleanWithDamagedRulesAsync()),
         ("rule-of-moved-folder", 2, one => one.Rules.DropAfterMoveAsync()),
+        ("rule-with-another-store", 3, one => one.Rules.DropBeforeReplacementAsync()),
         ("rule-excludes-untagged", 1, one => one.Rules.ExcludeUntaggedAsync(isIncremental: false)),
         ("rule-excludes-untagged-incrementally", 1, one => one.Rules.ExcludeUntaggedAsync(isIncremental: true)),
         ("rule-excludes-lost-copy", 1, one => one.Rules.AbandonExcludedCopyAsync()),

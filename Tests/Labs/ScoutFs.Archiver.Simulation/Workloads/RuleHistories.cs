@@ -179,6 +179,17 @@ internal sealed class RuleHistories(World world, Node node)
         Require(lost.Prints("rule master") && Has(Stores[1], master), $"a renamed folder loses its copies: {lost}");
     }
 
+    public async Task DropBeforeReplacementAsync()
+    {
+        var take = Write("take");
+        await RunAsync("run", "--once");
+        await RunAsync("policy", "set", "one", "--stores", "primary");
+        await RunAsync("run", "--once");
+        await RunAsync("policy", "set", "one", "--stores", $"primary,{Stores[2].Name}");
+        var early = await TryAsync("clean", "--drop-surplus");
+        Require(early.Job.ExitCode == 1 && Has(Stores[1], take), $"a copy goes before its rule is recorded: {early}");
+    }
+
     public async Task ShortenAsync()
     {
         var (raw, film) = (Write("raw/take"), Write("film/take"));
