@@ -123,7 +123,7 @@ internal sealed class FileComparing(
 
         // A comparison has marked it, so only its data is in doubt.
         if (file.IsCorrupt && own is not null)
-            return await JudgeAsync(file, own, cancellationToken);
+            return await JudgeAsync(file, own, inode.Mtime, cancellationToken);
         if (record is { IsGone: true })
             return Stays("The archive has recorded its deletion. Delete it, or run \"scoutfs accept\".");
         if (record is not null && record.Crtime != inode.Crtime)
@@ -138,12 +138,12 @@ internal sealed class FileComparing(
             ? tagged.Sha256 == copy.Sha256
             : (copy.Version, record.Mtime) == (inode.DataVersion, inode.Mtime);
         return inode.OfflineBlocks == 0 || isRecallable
-            ? await JudgeAsync(file, copy, cancellationToken)
+            ? await JudgeAsync(file, copy, record.Mtime, cancellationToken)
             : Stays($"Its offline data is not that of the archive's latest version. {Advice}");
     }
 
     private async Task<FileResult> JudgeAsync(
-        InodeDescription file, CopyRecord copy, CancellationToken cancellationToken)
+        InodeDescription file, CopyRecord copy, RecordTime copiedMtime, CancellationToken cancellationToken)
     {
         var inode = file.Inode;
         switch (await comparer.MatchesAsync(inode, copy, cancellationToken))
@@ -157,7 +157,9 @@ internal sealed class FileComparing(
                 return await ClearAsync(file, cancellationToken);
         }
 
-        if (inode.Size == copy.Size && DamagedVersion.IsSameVersion(inode.DataVersion, copy.Version))
+        // Writes to a file that a repair has set back reach the copy's version again, with other data.
+        if ((inode.Size, inode.Mtime) == (copy.Size, copiedMtime)
+            && DamagedVersion.IsSameVersion(inode.DataVersion, copy.Version))
             return await RestoreAsync(file, copy, cancellationToken);
         return Stays($"It differs from the archive's latest copy, which is of another version. {Advice}");
     }

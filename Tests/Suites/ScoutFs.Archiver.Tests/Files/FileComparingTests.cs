@@ -102,6 +102,21 @@ internal sealed class FileComparingTests
     }
 
     [Test]
+    public async Task OutdatedFile_WrittenUpToTheArchivedVersion_KeepsItsNewData()
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        var goBack = site.Volume.TakeSnapshot();
+        site.Volume.Write(10, "file10", SimulatedSite.DataOf(20));
+        _ = await site.RunOnceAsync();
+        goBack();
+        site.Volume.MarkAsRepaired(10);
+        site.Volume.Write(10, "file10", SimulatedSite.DataOf(21), mtime: 2000);
+
+        Assert.That((await CompareAsync(site, restores: true))[10].Message, Does.Contain("another version"));
+        Assert.That(site.Volume.Read(10), Is.EqualTo(SimulatedSite.DataOf(21)));
+    }
+
+    [Test]
     public async Task File_PartlyRecalled_IsComparedWhereItIsOnline([Values] bool isCorrupt)
     {
         var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
