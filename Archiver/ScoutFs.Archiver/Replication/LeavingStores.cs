@@ -32,11 +32,24 @@ internal sealed class LeavingStores(
     /// <summary>The earlier stores were those of the same mount point, and not of the original of a drill.</summary>
     public bool IsSameVolume { get; set; } = true;
 
+    /// <summary>The volume is mounted, although it may never have been archived.</summary>
+    public bool IsMounted { get; set; }
+
     /// <summary>Names of the stores whose path now leads to a copy, as after a swap of disks.</summary>
     public IReadOnlyCollection<string> Copied { get; set; } = [];
 
     /// <summary>Names of the stores that the administrator has replaced by empty ones.</summary>
     public IReadOnlyCollection<string> Replaced { get; set; } = [];
+
+    /// <summary>What the administrator must know of moves that may be drills, after <see cref="FindAsync"/>.</summary>
+    public IEnumerable<string> Notices => Unlabeled.Select(old => (IsSameVolume
+            ? $"The volume is not mounted, so the earlier store {old.Location} stays usable."
+            : $"This host used the store {old.Location} for another mount point, so it was not compared, and stays "
+                + "usable.")
+        + " If you have moved the archive, stop all archivers that still use that store, and keep it until "
+        + "\"scoutfs-archiver verify\" finds no fault on any volume of the archive.");
+
+    private List<StoreSettings> Unlabeled { get; set; } = [];
 
     /// <summary>Returns the names of all leaving stores, the known locations, and those that can be read.</summary>
     /// <param name="archived">The volume; null if it is not mounted, or has never been archived.</param>
@@ -49,11 +62,14 @@ internal sealed class LeavingStores(
         IReadOnlyCollection<string> abandoned,
         CancellationToken end)
     {
-        var located = earlier.ExceptBy(configured.Select(PlaceOf), PlaceOf)
-            .Where(old => Removed.Contains(old.Name) || (archived is not null && IsSameVolume
-                && found.Exists(one => one.Settings.Name == old.Name || one is { LabeledName: null, Mark: { } })))
-            .ToList();
-        var copied = archived is not null && Replaced.Count == 0 ? await ListCopiesAsync(archived, earlier, end) : [];
+        // A new volume is about to be rebuilt, from whichever copy of a store is left.
+        bool checksMoves = archived is not null || !IsMounted;
+        var left = earlier.ExceptBy(configured.Select(PlaceOf), PlaceOf).ToList();
+        var moved = left.FindAll(old => checksMoves && !Removed.Contains(old.Name)
+            && found.Exists(one => one.Settings.Name == old.Name || one is { LabeledName: null, Mark: { } }));
+        Unlabeled = IsSameVolume && IsMounted ? [] : moved;
+        var located = left.FindAll(old => Removed.Contains(old.Name) || (IsSameVolume && moved.Contains(old)));
+        var copied = checksMoves && Replaced.Count == 0 ? await ListCopiesAsync(archived, earlier, end) : [];
         var readable = located.Where(store => !abandoned.Contains(store.Name)).Select(openAlone).ToList();
         _ = await Task.WhenAll(readable.Select(store => store.CheckAsync(end)));
         _ = readable.RemoveAll(store => !store.IsReadable);
@@ -67,12 +83,12 @@ internal sealed class LeavingStores(
 
     // The stores that are copies although no configuration shows a move.
     private async Task<IReadOnlyCollection<string>> ListCopiesAsync(
-        IArchiveVolume volume, IReadOnlyList<StoreSettings> earlier, CancellationToken end)
+        IArchiveVolume? volume, IReadOnlyList<StoreSettings> earlier, CancellationToken end)
     {
         // A store that came back from a backup must not prevent the change that brings its lost history back.
         if (earlier is not [])
             return earlier.Select(PlaceOf).SequenceEqual(configured.Select(PlaceOf)) ? Copied : [];
-        if (configured is not [var only] || found[0].Mark is null || Removed.Any())
+        if (volume is null || configured is not [var only] || found[0].Mark is null || Removed.Any())
             return [];
         var epoch = await VolumeEpoch.FindAsync(volume, openAlone(only), end);
         return await epoch.FindStoreRollbackAsync(end) is null ? [] : [only.Name];

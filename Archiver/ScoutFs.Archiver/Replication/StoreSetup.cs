@@ -139,6 +139,7 @@ internal sealed class StoreSetup(
     {
         // A new volume is about to be rebuilt, from whichever store or backup is left.
         bool isArchived = volume is not null && (await volume.FindMarkAsync(end)).Seq > 0;
+        Leaving.IsMounted = volume is not null;
         var (names, moved, leaving) = await Leaving.FindAsync(isArchived ? volume : null, earlier, abandoned, end);
 
         // This is no error, because the same command runs on each node, and only the first removes the store.

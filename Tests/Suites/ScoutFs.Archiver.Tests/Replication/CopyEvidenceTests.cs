@@ -175,7 +175,7 @@ internal sealed class CopyEvidenceTests(bool hasContainers)
     }
 
     [Test]
-    public async Task Init_AfterAMoveToAnotherEndpoint_RepairsTheCopyFromTheOldOne()
+    public async Task Init_AfterAMoveToAnotherEndpoint_RepairsTheCopyFromTheOldOne([Values] bool isMounted)
     {
         _ = await _site.ReleaseAsync();
         var seeded = _site.Disks['b'] = new SimulatedStore { IsChecksummed = true };
@@ -183,9 +183,11 @@ internal sealed class CopyEvidenceTests(bool hasContainers)
             _ = await seeded.WriteAsync(key, 0, [bytes], mayReplace: true, default);
         await _site.DamageAsync('b', 10);
         _site.Bucket = _site.Bucket! with { Endpoint = new Uri("https://b.invalid") };
+        _site.IsMounted = isMounted;
 
         _ = await _site.InitAsync();
 
+        Assert.That(_site.Said, Has.Exactly(isMounted ? 0 : 1).StartsWith("The volume is not mounted"));
         Assert.That(await _site.RecallAsync(10), Is.EqualTo(SimulatedSite.DataOf(10)));
     }
 

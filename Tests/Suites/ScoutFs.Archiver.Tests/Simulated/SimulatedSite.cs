@@ -58,6 +58,9 @@ internal sealed class SimulatedSite
     /// <summary>The stores whose disks were swapped for copies since then.</summary>
     public string[] Copied { get; set; } = [];
 
+    /// <summary>Whether "init" finds the volume.</summary>
+    public bool IsMounted { get; set; } = true;
+
     public FakeTimeProvider Time { get; set; } = new(new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
 
     public List<string> Said { get; } = [];
@@ -121,7 +124,8 @@ internal sealed class SimulatedSite
     {
         using var setup = new StoreSetup(Settings, Open, Time) { Leaving = { Copied = Copied } };
         await setup.InspectAsync(replaced, None);
-        _ = await setup.PlanAsync(Volume, Earlier, Abandoned, None);
+        _ = await setup.PlanAsync(IsMounted ? Volume : null, Earlier, Abandoned, None);
+        Said.AddRange(setup.Leaving.Notices);
         _ = await setup.ApplyAsync(None);
         Earlier = Settings;
         _archiveId = setup.Mark.Id;
