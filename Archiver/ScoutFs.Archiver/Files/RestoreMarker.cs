@@ -1,9 +1,6 @@
 using System.Collections.Generic;
 using System.Globalization;
 using System.Text;
-using System.Threading;
-using System.Threading.Tasks;
-using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Files;
@@ -17,10 +14,6 @@ internal sealed record RestoreMarker(ulong Ino, string Request)
 {
     /// <summary>Name of the xattr.</summary>
     public const string Xattr = "scoutfs.hide.archiver-restoring";
-
-    /// <summary>The message for <see cref="IsHalfMadeAsync"/>.</summary>
-    public const string HalfMade = "It exists, for root only and without online data. If an interrupted restore has "
-        + "left it, delete it, and repeat the command.";
 
     /// <summary>The marker among the xattrs of an inode; null: there is none.</summary>
     public static RestoreMarker? Of(IReadOnlyDictionary<string, byte[]>? xattrs) =>
@@ -38,15 +31,6 @@ internal sealed record RestoreMarker(ulong Ino, string Request)
         const uint PrivateDirectory = 0x41c0;
         return mode is PrivateFile or PrivateDirectory && uid == 0 && size == 0;
     }
-
-    /// <summary>Whether a file lacks the attributes of a record, and has no data that the record lacks.</summary>
-    public static async Task<bool> IsHalfMadeAsync(IArchiveVolume volume, ulong ino, InodeRecord record) =>
-        !IsBlank(record.Mode, record.Uid, record.Size)
-        && await volume.PeekAsync([ino], CancellationToken.None) is [{ Inode: { IsFile: true } inode } found]
-        && IsBlank(inode.Mode, inode.Uid, 0) && inode.Mtime != record.Mtime
-        && (inode.Size == 0
-            || (record.Copy is { } copy && (inode.Size, inode.DataVersion) == (copy.Size, copy.Version)
-                && found.Released?.Key == copy.Key));
 
     /// <summary>Value of the xattr.</summary>
     public byte[] ToBytes() => Encoding.UTF8.GetBytes($"{Ino} {Request}");

@@ -22,7 +22,6 @@ namespace ScoutFs.Archiver.Files;
 internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer, long now, Action<string, string> fail)
 {
     private const string Exists = "It exists, and is not overwritten.";
-    private const string AccessAcl = "system.posix_acl_access";
     private const int ParallelCount = 16;
 
     private readonly CaseTwins _twins = new(volume);
@@ -68,6 +67,8 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     {
         if (WhyNotRestore(record) is { } reason)
             throw new VolumeCallException(VolumeFault.Gone, reason);
+        if (places.Select(place => place.Unfinished).FirstOrDefault(one => one?.Matches(record) == true) is { } left)
+            throw new VolumeCallException(VolumeFault.Changed, left.Message);
         if (Copies is not null && record.Copy is { } copy
             && await Copies.IsThereAsync(copy, CancellationToken.None) is not true and var isThere)
         {
@@ -172,21 +173,50 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     // Not cancelable, so that an interrupted command leaves no half-made file.
     private async Task<ulong> MakeFileAsync(InodeRecord record, IReadOnlyList<Place> places)
     {
-        var (ino, isNew) = await CreateAsync(record, places[0]);
+        var marked = places.Where(place => place.IsBesideOthers).ToList();
+        foreach (var (directory, name, _) in marked)
+        {
+            await volume.SetXattrAsync(
+                directory, UnfinishedFile.XattrOf(name), UnfinishedFile.Of(record).ToBytes(), CancellationToken.None);
+        }
+
+        (ulong Ino, bool IsNew) made;
+        try
+        {
+            made = await CreateAsync(record, places[0]);
+        }
+        catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
+        {
+            await UnmarkAsync(marked.Where(place => place.Unfinished is null));
+            throw;
+        }
+
+        await CompleteAsync(made.Ino, made.IsNew, record, places);
+        await UnmarkAsync(marked);
+        return made.Ino;
+    }
+
+    private async Task UnmarkAsync(IEnumerable<Place> places)
+    {
+        foreach (var (directory, name, _) in places)
+            await volume.RemoveXattrAsync(directory, UnfinishedFile.XattrOf(name), CancellationToken.None);
+    }
+
+    private async Task CompleteAsync(ulong ino, bool isNew, InodeRecord record, IReadOnlyList<Place> places)
+    {
         var progress = isNew
             ? RestoreProgress.Created
             : await restorer.ResumeAsync(ino, record, CancellationToken.None);
         if (progress == RestoreProgress.Foreign)
             throw new VolumeCallException(VolumeFault.Changed, Exists);
         if (progress == RestoreProgress.Done)
-            return ino;
+            return;
         foreach (var place in places.Skip(1))
             await volume.LinkAsync(ino, place.Directory, place.Name, CancellationToken.None);
 
         // The recall that follows reports a damaged copy.
         var used = record with { Atime = new RecordTime(now, 0) };
         _ = await restorer.CompleteAsync(ino, used, progress == RestoreProgress.Sized, CancellationToken.None);
-        return ino;
     }
 
     private string? WhyNotRestore(InodeRecord record) =>
@@ -199,8 +229,13 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     {
         foreach (var place in places.Where(place => place.Existing != 0))
         {
-            if (place.Existing != record.Ino && await RestoreMarker.IsHalfMadeAsync(volume, place.Existing, record))
-                throw new VolumeCallException(VolumeFault.Changed, RestoreMarker.HalfMade);
+            if (place.Unfinished is { } left)
+            {
+                if (left.Matches(await volume.FindInodeAsync(place.Existing, CancellationToken.None)))
+                    throw new VolumeCallException(VolumeFault.Changed, left.Message);
+                await UnmarkAsync(IsDry ? [] : [place]);
+            }
+
             Kept(new NamedFile(place.Path, place.Existing, IsOperand: false), record.Size, FileResult.Unchanged);
         }
 
@@ -270,7 +305,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
             rules.IgnoresCase ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal);
         await foreach (var (ino, name, _) in volume.ListDirectoryAsync(inode.Ino, cancellationToken))
             entries[name] = ino;
-        return new Made(record, inode.Ino, place.Path) { Entries = entries };
+        return new Made(record, inode.Ino, place.Path) { Entries = entries, Xattrs = found.Xattrs };
     }
 
     // With an ACL, the group's bits are the limit for all of its entries.
@@ -278,8 +313,8 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     {
         var inode = directory.Inode;
         uint kept = inode.Gid == former.Gid ? former.Mode : former.Mode & ((former.Mode << 3) | ~GroupAccess);
-        bool hasOtherAcl = !directory.Xattrs.GetValueOrDefault(AccessAcl).AsSpan()
-            .SequenceEqual(former.Xattrs?.GetValueOrDefault(AccessAcl));
+        bool hasOtherAcl = !directory.Xattrs.GetValueOrDefault(InodeRestorer.AccessAcl).AsSpan()
+            .SequenceEqual(former.Xattrs?.GetValueOrDefault(InodeRestorer.AccessAcl));
         return (inode.Uid != former.Uid && inode.Uid != 0) || (inode.Mode & ~kept & OthersAccess) != 0
             || (hasOtherAcl && (inode.Mode & GroupAccess) != 0);
     }
@@ -360,6 +395,9 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         /// <summary>Its directory is not from this restore.</summary>
         public bool IsBesideOthers { get; init; }
 
+        /// <summary>What an interrupted restore has begun under this name.</summary>
+        public UnfinishedFile? Unfinished { get; init; }
+
         /// <summary>An interrupted restore has made its directory, and so whatever has the name.</summary>
         public bool IsResumed { get; init; }
     }
@@ -368,6 +406,8 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     {
         // Only of a directory that is not from this restore.
         public Dictionary<string, ulong>? Entries { get; init; }
+
+        public IReadOnlyDictionary<string, byte[]>? Xattrs { get; init; }
 
         public bool IsResumed { get; init; }
 
@@ -378,6 +418,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
             {
                 Existing = Entries?.GetValueOrDefault(name) ?? 0,
                 IsBesideOthers = Entries is not null,
+                Unfinished = UnfinishedFile.Of(Xattrs, name),
                 IsResumed = IsResumed,
             };
         }

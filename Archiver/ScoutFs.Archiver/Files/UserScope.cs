@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Rebuilding;
 using ScoutFs.Archiver.Volumes;
 using static ScoutFs.AdminApi.ModeBits;
 
@@ -33,11 +34,8 @@ internal sealed record UserScope(
             Gid = isMember ? record.Gid : Groups[0],
             IsRetained = false,
             Xattrs = record.Xattrs?.Where(xattr => xattr.Key.StartsWith("user.", StringComparison.Ordinal)
-                || (isMember && IsAcl(xattr.Key))).ToDictionary(),
+                || (isMember && InodeRestorer.AccessXattrs.Contains(xattr.Key))).ToDictionary(),
         };
-
-        static bool IsAcl(string name) =>
-            name is "system.posix_acl_access" or "system.posix_acl_default" or "security.NTACL";
     }
 
     /// <summary>This scope with the names that a mount has shown as they are stored.</summary>

@@ -18,10 +18,14 @@ namespace ScoutFs.Archiver.Rebuilding;
 /// <param name="contents">The archive that has the record's copy.</param>
 internal sealed class InodeRestorer(IArchiveVolume volume, ContentsArchive contents)
 {
+    /// <summary>The xattr with the POSIX ACL that is in effect.</summary>
+    public const string AccessAcl = "system.posix_acl_access";
+
     private const ulong BlockBytes = 4096;
 
-    private static readonly string[] AccessXattrs =
-        ["system.posix_acl_access", "system.posix_acl_default", "security.NTACL"];
+    /// <summary>All xattrs that grant access.</summary>
+    public static IReadOnlyList<string> AccessXattrs { get; } =
+        [AccessAcl, "system.posix_acl_default", "security.NTACL"];
 
     /// <summary>Files only borrow the copies of their records: see <see cref="FileTag.IsBorrowed"/>.</summary>
     public bool IsBorrowing { get; init; }

@@ -121,11 +121,13 @@ internal sealed class PathRestore(
             return exists;
         if (existing is { IsDirectory: false })
         {
-            if (RestoreMarker.IsBlank(existing.Mode, existing.Uid, 0)
-                && (await search.FindAsync(path, cancellationToken)).History is { } known
-                && Select(known, null) is { } former && former.Ino != existing.Ino
-                && await RestoreMarker.IsHalfMadeAsync(volume, existing.Ino, former))
-                return $"{target}: {RestoreMarker.HalfMade}";
+            foreach (var link in await volume.ListLinksAsync(existing.Ino, cancellationToken))
+            {
+                var left = await FindUnfinishedAsync(link.Directory, RecordText.Decode(link.Name), cancellationToken);
+                if (left?.Matches(existing) == true)
+                    return $"{target}: {left.Message}";
+            }
+
             output.Add(new NamedFile(path, existing.Ino, IsOperand: true), existing.Size, FileResult.Unchanged);
             return null;
         }
@@ -170,8 +172,11 @@ internal sealed class PathRestore(
                 : [];
             name = known.Select(link => RecordText.Decode(link.Name))
                 .FirstOrDefault(other => rules.AreEqual(other, name), name);
+            bool isFile = !record.ToState().IsDirectory;
             var place = new TreeRestore.Place(parent, name, target)
             {
+                IsBesideOthers = isFile,
+                Unfinished = isFile ? await FindUnfinishedAsync(parent, name, cancellationToken) : null,
                 Existing = isFilling ? existing!.Ino : 0,
                 IsWritable = User?.Target!.Names.Count == 0,
             };
@@ -197,6 +202,11 @@ internal sealed class PathRestore(
             return $"Cannot create {target}: {exception.Message}";
         }
     }
+
+    private async Task<UnfinishedFile?> FindUnfinishedAsync(ulong directory, string name, CancellationToken end) =>
+        await session.Volume.DescribeAsync([directory], end) is [var found]
+            ? UnfinishedFile.Of(found.Xattrs, name)
+            : null;
 
     private InodeRecord? Select(PathHistory history, ulong? interrupted) => wanted.Version is null
         ? history.At(wanted.At ?? long.MaxValue, interrupted)

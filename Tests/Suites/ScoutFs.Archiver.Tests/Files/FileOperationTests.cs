@@ -330,29 +330,53 @@ internal sealed class FileOperationTests
     }
 
     [Test]
-    public async Task RestoreOfMissingFiles_RepeatedAfterAnInterruption_NamesTheUnfinishedFile()
+    public async Task RestoreOfMissingFiles_RepeatedAfterAnInterruption_NamesTheUnfinishedFile(
+        [Values] bool isRecorded, [Values] bool isDeleted)
     {
         await _archive.ArchiveAsync();
         _archive.Volume.Delete(Ino);
+        _archive.Volume.SettingAttributes = _ => throw new OperationCanceledException();
+        _ = await Assert.CatchAsync<OperationCanceledException>(FillRootAsync);
+        _archive.Volume.SettingAttributes = _ => { };
+        if (isRecorded)
+            await _archive.ArchiveAsync();
+        if (isDeleted)
+            _archive.Volume.Delete(await _archive.Volume.FindEntryAsync(1, "file", CancellationToken.None));
+
+        _archive.Said.Clear();
+        await FillRootAsync();
+        bool isComplete = isDeleted && !isRecorded;
+        Assert.That(_archive.Said, Has.Exactly(isComplete ? 0 : 1).EndsWith($"--version {Ino}.1."));
+        Assert.That(_archive.Volume.Xattrs, Has.Count.EqualTo(isComplete ? 0 : 1));
+    }
+
+    [Test]
+    public async Task RestoreOfMissingFiles_BesideAnEmptyPrivateFileOfRoot_LeavesIt()
+    {
+        await _archive.ArchiveAsync();
+        _archive.Volume.Delete(Ino);
+        var log = new InodeRecord { Ino = 0, Time = 0, Mode = 0x8180 };
+        _ = await _archive.Volume.CreateAsync(1, "file", log, CancellationToken.None);
+
+        _archive.Said.Clear();
+        await FillRootAsync();
+        Assert.That(_archive.Said, Is.Empty);
+    }
+
+    private async Task FillRootAsync()
+    {
         var catalogue = new CatalogueScan(_archive.Store, SimulatedVolume.Fsid);
         var tree = await CatalogueTree.FindAsync(catalogue, 1, long.MaxValue, long.MaxValue, CancellationToken.None);
         var root = (await _archive.Volume.FindInodeAsync(1, CancellationToken.None))!;
         var restorer = new InodeRestorer(_archive.Volume, _archive.Contents) { IsBorrowing = true };
-        Task<ulong> RunAsync() =>
-            new TreeRestore(_archive.Volume, restorer, now: 0, (_, reason) => _archive.Said.Add(reason))
-                .RestoreTreeAsync(
-                    new InodeRecord { Ino = 1, Time = 0, Mode = root.Mode, Crtime = root.Crtime },
-                    tree,
-                    new TreeRestore.Place(1, "", "") { Existing = 1 },
-                    new RestoreMarker(1, ""),
-                    _ => Task.FromResult(true),
-                    CancellationToken.None);
-
-        _archive.Volume.SettingAttributes = _ => throw new OperationCanceledException();
-        _ = await Assert.CatchAsync<OperationCanceledException>(RunAsync);
-        _archive.Volume.SettingAttributes = _ => { };
-        _ = await RunAsync();
-        Assert.That(_archive.Said, Has.One.EqualTo(RestoreMarker.HalfMade));
+        _ = await new TreeRestore(_archive.Volume, restorer, now: 0, (_, reason) => _archive.Said.Add(reason))
+            .RestoreTreeAsync(
+                new InodeRecord { Ino = 1, Time = 0, Mode = root.Mode, Crtime = root.Crtime },
+                tree,
+                new TreeRestore.Place(1, "", "") { Existing = 1 },
+                new RestoreMarker(1, ""),
+                _ => Task.FromResult(true),
+                CancellationToken.None);
     }
 
     private TreeRestore MakeTreeRestore(bool isResuming) => new(

@@ -1,0 +1,50 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Files;
+
+/// <summary>The xattr of a directory for an entry that <c>restore</c> has begun and not finished.</summary>
+/// <remarks>It is set before the file is created, so no half-made file passes for a complete one. Directories that a
+/// restore creates have a <see cref="RestoreMarker"/> instead.</remarks>
+/// <param name="Version">The ID of the version that is being restored.</param>
+/// <param name="Mtime">Its mtime in seconds, which the file gets together with its owner and mode.</param>
+/// <param name="IsRetained">It is retained, which the file becomes last.</param>
+internal sealed record UnfinishedFile(string Version, long Mtime, bool IsRetained)
+{
+    /// <summary>What the user must do.</summary>
+    public string Message => "An interrupted restore has left it unfinished. Delete it if it exists, and restore it "
+        + $"by its path with --version {Version}.";
+
+    /// <summary>Name of the xattr for a directory entry.</summary>
+    public static string XattrOf(string name) => $"{RestoreMarker.Xattr}."
+        + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(RecordText.Encode(name))).AsSpan(0, 16));
+
+    /// <summary>The marker for a record.</summary>
+    public static UnfinishedFile Of(InodeRecord record) =>
+        new(ArchivedVersion.IdOf(record), record.Mtime.Seconds, record.IsRetained);
+
+    /// <summary>The marker of an entry among the xattrs of its directory; null: there is none.</summary>
+    public static UnfinishedFile? Of(IReadOnlyDictionary<string, byte[]>? xattrs, string name) =>
+        xattrs is { Count: > 0 } && xattrs.GetValueOrDefault(XattrOf(name)) is { } value
+        && Encoding.UTF8.GetString(value).Split(' ') is [var version, var time, var retained]
+        && long.TryParse(time, CultureInfo.InvariantCulture, out long mtime)
+            ? new UnfinishedFile(version, mtime, retained == "1")
+            : null;
+
+    /// <summary>Whether the inode that has the name is the half-made one, and nobody has written to it.</summary>
+    public bool Matches(InodeState? inode) => inode is { OnlineBlocks: 0, IsDirectory: false }
+        && (inode.Mtime.Seconds == Mtime ? IsRetained && !inode.IsRetained : inode.Uid == 0);
+
+    /// <summary>Whether an archiver has made a record of the half-made file.</summary>
+    public bool Matches(InodeRecord record) =>
+        ArchivedVersion.IdOf(record) != Version && RestoreMarker.IsBlank(record.Mode, record.Uid, 0);
+
+    /// <summary>Value of the xattr.</summary>
+    public byte[] ToBytes() =>
+        Encoding.UTF8.GetBytes(FormattableString.Invariant($"{Version} {Mtime} {(IsRetained ? 1 : 0)}"));
+}
