@@ -11,6 +11,9 @@ internal sealed record CheckTotals(long Copies = 0, long Bytes = 0, long Faults 
     /// <summary>Cold copies without evidence.</summary>
     public long Unverified { get; init; }
 
+    /// <summary>Files whose online data could not be compared, because no store could be read for them.</summary>
+    public long Uncompared { get; init; }
+
     /// <summary>An offline file has no intact copy.</summary>
     [JsonPropertyName("lost_files")]
     public bool HasLostFiles { get; init; }
@@ -35,6 +38,7 @@ internal sealed record CheckTotals(long Copies = 0, long Bytes = 0, long Faults 
     {
         Cold = Cold + (sign * other.Cold),
         Unverified = Unverified + (sign * other.Unverified),
+        Uncompared = Uncompared + (sign * other.Uncompared),
         HasLostFiles = HasLostFiles || other.HasLostFiles,
         IsIncomplete = IsIncomplete || other.IsIncomplete,
         OmitsStore = OmitsStore || other.OmitsStore,

@@ -165,6 +165,13 @@ internal static class VerifyCommand
 
         if (totals.Online > 0)
             await Console.Error.WriteLineAsync($"The data of {totals.Online} online files was compared, too.");
+        if (totals.Uncompared > 0)
+        {
+            await Console.Error.WriteLineAsync(
+                $"The online data of {totals.Uncompared} sparse or partly offline files was not compared, because "
+                + "their copies are cold or unreadable. \"scoutfs-archiver compare\" names them.");
+        }
+
         Console.WriteLine(Describe(totals));
         return totals.Faults == 0 && !(restoresCold && totals.Unverified > 0) ? ExitCodes.Success : ExitCodes.Failed;
     }

@@ -61,6 +61,7 @@ internal sealed class ArchiveCheck(
     private long _faultCount;
     private long _countRepaired;
     private long _onlineCount;
+    private long _uncomparedCount;
     private long _coldCount;
     private long _unverifiedCount;
 
@@ -104,6 +105,7 @@ internal sealed class ArchiveCheck(
     /// <summary>Everything that this process has found so far.</summary>
     public CheckTotals Totals => new(CountCopies, _bytes, FaultCount, RepairedCount, _onlineCount)
     {
+        Uncompared = _uncomparedCount,
         Cold = _coldCount,
         Unverified = _unverifiedCount,
         HasLostFiles = _hasLostFiles,
@@ -437,7 +439,7 @@ internal sealed class ArchiveCheck(
         try
         {
             bool? matches = await data.CheckAsync(file.Inode, copy, cancellationToken);
-            _ = Interlocked.Add(ref _onlineCount, matches is null ? 0 : 1);
+            _ = Interlocked.Increment(ref matches is null ? ref _uncomparedCount : ref _onlineCount);
             return matches is false;
         }
         catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Changed)

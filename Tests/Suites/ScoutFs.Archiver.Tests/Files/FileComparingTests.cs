@@ -8,7 +8,9 @@ using NUnit.Framework;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Ownership;
+using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Tests.Simulated;
+using ScoutFs.Archiver.Verifying;
 
 namespace ScoutFs.Archiver.Tests.Files;
 
@@ -140,6 +142,19 @@ internal sealed class FileComparingTests
         var inode = (await site.Volume.DescribeAsync([10], None))[0].Inode;
         Assert.That(await new DataComparer(site.Volume, contents).MatchesAsync(inode, copy, None), Is.Null);
         Assert.That(contents.Store.Set.Damage.Suspects.Keys, Is.EqualTo([copy.Key]));
+    }
+
+    [Test]
+    public async Task PartlyOfflineFile_WhoseCopyIsUnreadable_IsCountedByVerify()
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        _ = await site.ReleaseAsync();
+        await site.Volume.StageAsync(10, 1, 0, SimulatedSite.DataOf(10).AsMemory(0, 4096), None);
+        await site.DamageAsync('a', 10);
+        var store = site.Contents.Store;
+        var check = new ArchiveCheck(site.Volume, store, SimulatedVolume.Fsid, site.Archive, _ => { }, site.Time);
+        await check.RunAsync((await MoverGroup.ReadAllAsync(store, SimulatedVolume.Fsid, None)).Item1, None);
+        Assert.That((check.Totals.Online, check.Totals.Uncompared), Is.EqualTo((0L, 1L)));
     }
 
     [TestCase(-1, FileOutcome.Done)]
