@@ -87,7 +87,12 @@ internal sealed class HealthMonitor(
         }
     }
 
-    private void Fail(Problem failure) => _last = _last with { Failure = failure, Time = time.GetTimestamp() };
+    private void Fail(Problem failure)
+    {
+        var last = _last;
+        var earlier = last.Failure is { Code: not Unchecked } before ? last.Found.Prepend(before) : last.Found;
+        _last = new Verdict(failure, [.. earlier.Where(old => old.Key != failure.Key)], time.GetTimestamp());
+    }
 
     private async Task CheckAlwaysAsync(CancellationToken cancellationToken)
     {

@@ -11,6 +11,7 @@ using ScoutFs.Archiver.Service;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
 
 namespace ScoutFs.Archiver.Hosting;
@@ -25,6 +26,7 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
     : IAsyncDisposable
 {
     private const string Starting = "Waiting to start. The log says for what.";
+    private const string NoVolume = "volume-unavailable";
 
     private readonly ArchiverSettings _settings = host.ReadSettings(config);
     private readonly DateTimeOffset _started = host.Time.GetUtcNow();
@@ -36,7 +38,7 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
     private Task _alerts = Task.CompletedTask;
 
     // Why there is no mover yet.
-    private volatile Problem _waiting = new(HealthMonitor.Unchecked, Starting);
+    private volatile IReadOnlyList<Problem> _waiting = [new(HealthMonitor.Unchecked, Starting)];
 
     /// <summary>Waits until the volume and the store are available and no other archiver holds the name.</summary>
     /// <returns>Null if the service is stopped meanwhile, which is no failure.</returns>
@@ -90,18 +92,32 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
         }
         catch (StoreException exception) when (session is null)
         {
-            _waiting = StoreHealth.Unavailable(_settings.Store.Name, exception.Message);
-
-            // This fails, and says so, if the volume is missing too.
-            using var volume = await host.OpenVolumeAsync(_settings.Volume, "", cancellationToken);
-            await volume.ExplainWaitingAsync(0, $"The store is unavailable: {exception.Message}", cancellationToken);
+            await ExplainOutageAsync(exception.Message, cancellationToken);
             throw;
         }
         catch (Exception exception)
         {
-            _waiting = new Problem(session is null ? "volume-unavailable" : "archiver-waiting", exception.Message);
+            _waiting = [new Problem(session is null ? NoVolume : "archiver-waiting", exception.Message)];
             if (session is not null)
                 await session.DisposeAsync();
+            throw;
+        }
+    }
+
+    // This fails, and says so, if the volume is missing too.
+    private async Task ExplainOutageAsync(string fault, CancellationToken cancellationToken)
+    {
+        var outage = StoreHealth.Unavailable(_settings.Store.Name, fault);
+        _waiting = [outage, .. _waiting.Where(problem => problem.Code == NoVolume)];
+        try
+        {
+            using var volume = await host.OpenVolumeAsync(_settings.Volume, "", cancellationToken);
+            await volume.ExplainWaitingAsync(0, $"The store is unavailable: {fault}", cancellationToken);
+            _waiting = [outage];
+        }
+        catch (VolumeCallException exception)
+        {
+            _waiting = [outage, new Problem(NoVolume, exception.Message)];
             throw;
         }
     }
@@ -169,5 +185,5 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
     private string? FindProblem() =>
         findMover() is null ? Starting : ListProblems() is [var first, ..] ? first.Message : null;
 
-    private IReadOnlyList<Problem> ListProblems() => findMover()?.Health.Problems ?? [_waiting];
+    private IReadOnlyList<Problem> ListProblems() => findMover()?.Health.Problems ?? _waiting;
 }

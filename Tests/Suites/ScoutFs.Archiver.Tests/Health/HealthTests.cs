@@ -72,6 +72,25 @@ internal sealed class HealthTests
     }
 
     [Test]
+    public async Task Monitor_WhenTheStoreFailsAfterTheVolume_KeepsBothUntilACheckSucceeds()
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: true);
+        var monitor = new HealthMonitor(site.Volume, site.Contents.Store, _settings, site.Time);
+        var working = site.Disks['a'].CallsLeft;
+        await monitor.RunAsync(new CancellationToken(canceled: true))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        site.Disks['a'].CallsLeft = 0;
+        await monitor.CheckAsync(None);
+        Assert.That(
+            monitor.Problems.Select(problem => problem.Code), Is.EqualTo(["store-unavailable", "volume-unavailable"]));
+
+        site.Disks['a'].CallsLeft = working;
+        await monitor.CheckAsync(None);
+        Assert.That(monitor.Problems.Select(problem => problem.Code), Has.None.EndsWith("-unavailable"));
+    }
+
+    [Test]
     public async Task Monitor_WhileTheFirstStoreIsDown_StillReportsTheOthers()
     {
         var site = await SimulatedSite.BeginAsync("ab", hasContainers: true);
