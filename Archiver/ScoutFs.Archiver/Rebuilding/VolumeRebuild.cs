@@ -188,7 +188,7 @@ internal sealed class VolumeRebuild(IArchiveVolume volume, ArchiveView store, Ac
         report(
             $"Without those records, files may be missing or outdated. {members.Count + objects.Count} records are "
             + "reconstructed from the copies, without xattrs. "
-            + $"Files whose names are unknown go to {RebuildTree.Lost}.");
+            + $"Files whose names are unknown go to {RebuildTree.Lost}, with a number if that name is taken.");
     }
 
     // Last, since a rule could refuse the files.
