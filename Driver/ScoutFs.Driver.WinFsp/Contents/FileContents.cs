@@ -307,6 +307,11 @@ internal sealed class FileContents(
             if (error == FsError.None && InodeAccess.IsRegular(item))
                 error = await _fs.FreePreallocatedAsync(file.Ino, bytes, cancellationToken);
         }
+        else
+        {
+            // An allocation would take back the blocks that the release has freed.
+            error = await _space.CheckAsync(file.Ino, item.Size, bytes - item.Size, file.ProcessId, cancellationToken);
+        }
 
         if (error != FsError.None)
             return StatusMap.Of(error);

@@ -73,7 +73,7 @@ internal sealed class InodePlanner(CurrentIdMap ids, FileDescriptors security)
             xattrs.Add(new NewXattr(FileEas.NeededXattr, needed));
         foreach (var attribute in list)
         {
-            if (attribute.Value.Length > 0 && hasUserXattrs)
+            if (attribute.Value.Length > 0)
             {
                 xattrs.Add(new NewXattr(attribute.Name, attribute.Value));
                 extraBytes += ExtendedAttributes.SizeOf(attribute.Name, attribute.Value.Length);

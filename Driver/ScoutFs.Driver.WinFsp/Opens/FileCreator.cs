@@ -115,6 +115,8 @@ internal sealed class FileCreator(
 
         bool isDirectory = creation.Options.HasFlag(OpenOptions.IsDirectory);
         uint type = reparse.Type != 0 ? reparse.Type : isDirectory ? FileMode.Directory : linux.TypeOfNew();
+        if (type is not (FileMode.Regular or FileMode.Directory) && list.Exists(static one => one.Value.Length > 0))
+            return NtStatus.EasNotSupported;
         var bits = ShareClaims.BitsOf(creation.Granted, creation.Share);
         SingleWriterPatterns? patterns = null;
         if (type == FileMode.Regular && bits.HasFlag(ShareBits.Writes) && _sharing.HasOtherNodes)

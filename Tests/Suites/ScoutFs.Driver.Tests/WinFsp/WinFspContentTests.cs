@@ -105,6 +105,17 @@ internal sealed class WinFspContentTests : WinFspFixture
     }
 
     [Test]
+    public async Task Allocation_OfAnOfflineFile_MustFit()
+    {
+        var (file, _, _) = await ReleaseAsync();
+        var contents = Windows.Contents;
+        Assert.That((await contents.SetAllocationAsync(file, 1UL << 50, None)).Status, Is.EqualTo(NtStatus.DiskFull));
+        Assert.That((await contents.SetAllocationAsync(file, 1 << 20, None)).Status, Is.EqualTo(NtStatus.Success));
+        Assert.That(await CountBlocksAsync(file.Ino), Is.EqualTo(2), "only the offline ones");
+        await CloseAsync(file);
+    }
+
+    [Test]
     public async Task Read_OfOfflineContents_WaitsForTheArchive()
     {
         var (file, contents, version) = await ReleaseAsync();

@@ -81,6 +81,15 @@ internal sealed class WinFspLinuxAttributeTests : WinFspFixture
         Assert.That(await SetAsync(own, ("$LXMOD", [0x2180])), Is.EqualTo(NtStatus.Success));
     }
 
+    [Test]
+    public async Task Device_CreatedWithOtherAttributes_IsRefused()
+    {
+        var (status, _) = await TryCreateAsync(
+            @"\tty", extendedAttributes: List(("$LXMOD", [0x21b6]), ("$LXDEV", [4, 64]), ("NOTE", [1])));
+        Assert.That(status, Is.EqualTo(NtStatus.EasNotSupported));
+        Assert.That(await ExistsAsync(@"\tty"), Is.EqualTo(NtStatus.ObjectNameNotFound));
+    }
+
     [TestCase("$LXUID", AccessRights.All & ~AccessRights.WriteOwner)]
     [TestCase("$LXGID", AccessRights.All & ~AccessRights.WriteOwner)]
     [TestCase("$LXMOD", AccessRights.All & ~AccessRights.WriteDac)]
