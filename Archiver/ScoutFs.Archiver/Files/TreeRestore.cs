@@ -68,7 +68,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         if (WhyNotRestore(record) is { } reason)
             throw new VolumeCallException(VolumeFault.Gone, reason);
         if (places.Select(place => place.Unfinished).FirstOrDefault(one => one?.Matches(record) == true) is { } left)
-            throw new VolumeCallException(VolumeFault.Changed, left.Message);
+            throw new VolumeCallException(VolumeFault.Changed, left.Superseded);
         if (Copies is not null && record.Copy is { } copy
             && await Copies.IsThereAsync(copy, CancellationToken.None) is not true and var isThere)
         {
@@ -134,6 +134,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         }
 
         var directories = made.ToDictionary(directory => directory.Record.Ino);
+        await ReturnNamesAsync(tree, names, directories, cancellationToken);
         await Parallel.ForEachAsync(
             tree.ReadAsync(cancellationToken), Concurrency.Of(ParallelCount, cancellationToken), async (record, _) =>
         {
@@ -227,19 +228,21 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
 
     private async Task FillAsync(InodeRecord record, List<Place> places)
     {
+        bool isHalfMade = false;
         foreach (var place in places.Where(place => place.Existing != 0))
         {
-            if (place.Unfinished is { } left)
+            if (place.Unfinished?.Matches(await volume.FindInodeAsync(place.Existing, CancellationToken.None)) == true)
             {
-                if (left.Matches(await volume.FindInodeAsync(place.Existing, CancellationToken.None)))
-                    throw new VolumeCallException(VolumeFault.Changed, left.Message);
-                await UnmarkAsync(IsDry ? [] : [place]);
+                isHalfMade = true;
+                fail(place.Path, UnfinishedFile.HalfMade);
+                continue;
             }
 
+            await UnmarkAsync(IsDry || place.Unfinished is null ? [] : [place]);
             Kept(new NamedFile(place.Path, place.Existing, IsOperand: false), record.Size, FileResult.Unchanged);
         }
 
-        if (places.FindAll(place => place.Existing == 0) is not [var first, ..] missing
+        if (isHalfMade || places.FindAll(place => place.Existing == 0) is not [var first, ..] missing
             || await SkipMovedAsync(record, first))
             return;
         if (SkipsMoved && places.Exists(place => place.Existing == record.Ino) && await MayLinkAsync(record.Ino))
@@ -338,6 +341,31 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         }
 
         return (names, directories.ToLookup(directory => directory.Links[0].Directory));
+    }
+
+    // A half-made file that an archiver has recorded does not take the name from the file that it came from.
+    private static async Task ReturnNamesAsync(
+        CatalogueTree tree, NameConflictResolver names, Dictionary<ulong, Made> directories, CancellationToken end)
+    {
+        if (!directories.Values.Any(directory => UnfinishedFile.IsAmong(directory.Xattrs)))
+            return;
+        var taken = new HashSet<(ulong, string)>();
+        var originals = new List<(InodeRecord Record, LinkRecord Link)>();
+        await foreach (var record in tree.ReadAsync(end))
+        {
+            foreach (var link in record.Links)
+            {
+                var xattrs = directories.GetValueOrDefault(link.Directory)?.Xattrs;
+                var left = UnfinishedFile.Of(xattrs, RecordText.Decode(link.Name));
+                if (left?.Version == ArchivedVersion.IdOf(record))
+                    originals.Add((record, link));
+                else if (left?.Matches(record) == true && names.Holds(record, link))
+                    _ = taken.Add((link.Directory, link.Name));
+            }
+        }
+
+        foreach (var (record, link) in originals.Where(one => taken.Contains((one.Link.Directory, one.Link.Name))))
+            names.Assign(record, link);
     }
 
     private async Task<Made> MakeDirectoryAsync(InodeRecord record, Place place, RestoreMarker? marker)

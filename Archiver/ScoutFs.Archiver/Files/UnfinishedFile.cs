@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Globalization;
+using System.Linq;
 using System.Security.Cryptography;
 using System.Text;
 using ScoutFs.Archiver.Format;
@@ -16,13 +17,22 @@ namespace ScoutFs.Archiver.Files;
 /// <param name="IsRetained">It is retained, which the file becomes last.</param>
 internal sealed record UnfinishedFile(string Version, long Mtime, bool IsRetained)
 {
-    /// <summary>What the user must do.</summary>
-    public string Message => "An interrupted restore has left it unfinished. Delete it if it exists, and restore it "
-        + $"by its path with --version {Version}.";
+    /// <summary>What the user must do about the half-made file.</summary>
+    public const string HalfMade = "An interrupted restore has left it unfinished. Delete it, and repeat the command.";
+
+    private const string Prefix = RestoreMarker.Xattr + ".";
+
+    /// <summary>What the user must do if a record of the half-made file is selected.</summary>
+    public string Superseded =>
+        $"This version is from an interrupted restore. Restore the file by its path with --version {Version}.";
 
     /// <summary>Name of the xattr for a directory entry.</summary>
-    public static string XattrOf(string name) => $"{RestoreMarker.Xattr}."
+    public static string XattrOf(string name) => Prefix
         + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(RecordText.Encode(name))).AsSpan(0, 16));
+
+    /// <summary>Whether a directory has any such marker.</summary>
+    public static bool IsAmong(IReadOnlyDictionary<string, byte[]>? xattrs) =>
+        xattrs?.Keys.Any(name => name.StartsWith(Prefix, StringComparison.Ordinal)) == true;
 
     /// <summary>The marker for a record.</summary>
     public static UnfinishedFile Of(InodeRecord record) =>

@@ -88,6 +88,9 @@ internal sealed class NameConflictResolver
     /// <summary>Whether the directory of a link also has its name in another case.</summary>
     public bool HasTwin(LinkRecord link) => _twins.Contains(FoldedHashOf(link));
 
+    /// <summary>Gives a contested name to an inode, although another has changed later.</summary>
+    public void Assign(InodeRecord record, LinkRecord link) => _contested[HashOf(link)] = (record.Seq, record.Ino);
+
     /// <summary>Takes a name that has a twin away from all inodes.</summary>
     public void Revoke(LinkRecord link) => _contested[HashOf(link)] = default;
 

@@ -125,7 +125,7 @@ internal sealed class PathRestore(
             {
                 var left = await FindUnfinishedAsync(link.Directory, RecordText.Decode(link.Name), cancellationToken);
                 if (left?.Matches(existing) == true)
-                    return $"{target}: {left.Message}";
+                    return UnfinishedFile.HalfMade;
             }
 
             output.Add(new NamedFile(path, existing.Ino, IsOperand: true), existing.Size, FileResult.Unchanged);

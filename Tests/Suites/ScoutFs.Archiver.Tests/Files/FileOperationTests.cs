@@ -330,24 +330,30 @@ internal sealed class FileOperationTests
     }
 
     [Test]
-    public async Task RestoreOfMissingFiles_RepeatedAfterAnInterruption_NamesTheUnfinishedFile(
-        [Values] bool isRecorded, [Values] bool isDeleted)
+    public async Task RestoreOfMissingFiles_RepeatedAfterAnInterruption_NamesTheUnfinishedFile([Values] bool isRecorded)
     {
+        var (volume, none) = (_archive.Volume, CancellationToken.None);
+        await volume.LinkAsync(Ino, 1, "link", none);
         await _archive.ArchiveAsync();
-        _archive.Volume.Delete(Ino);
-        _archive.Volume.SettingAttributes = _ => throw new OperationCanceledException();
+        volume.Delete(Ino);
+        volume.SettingAttributes = _ => throw new OperationCanceledException();
         _ = await Assert.CatchAsync<OperationCanceledException>(FillRootAsync);
-        _archive.Volume.SettingAttributes = _ => { };
+        volume.SettingAttributes = _ => { };
         if (isRecorded)
             await _archive.ArchiveAsync();
-        if (isDeleted)
-            _archive.Volume.Delete(await _archive.Volume.FindEntryAsync(1, "file", CancellationToken.None));
 
         _archive.Said.Clear();
         await FillRootAsync();
-        bool isComplete = isDeleted && !isRecorded;
-        Assert.That(_archive.Said, Has.Exactly(isComplete ? 0 : 1).EndsWith($"--version {Ino}.1."));
-        Assert.That(_archive.Volume.Xattrs, Has.Count.EqualTo(isComplete ? 0 : 1));
+        Assert.That(_archive.Said, Is.EqualTo([UnfinishedFile.HalfMade, UnfinishedFile.HalfMade]));
+
+        volume.Delete(await volume.FindEntryAsync(1, "file", none));
+        await FillRootAsync();
+        ulong ino = await volume.FindEntryAsync(1, "file", none);
+        _ = await _archive.RecallAsync(ino);
+        Assert.That(volume.Read(ino), Is.EqualTo(Data));
+        Assert.That((await volume.FindInodeAsync(ino, none))!.Mode, Is.EqualTo(0x81a4));
+        Assert.That(await volume.FindEntryAsync(1, "link", none), Is.EqualTo(ino));
+        Assert.That(volume.Xattrs, Is.Empty);
     }
 
     [Test]
