@@ -131,9 +131,9 @@ internal sealed class StoreConnection(Invocation command, SimStore store) : Stor
         // A fault of a write damages the new object.
         _ = Find(key);
 
-        // "tape recover" writes the markers of all volumes.
+        // "tape recover" writes the markers of all volumes, and replication their "whole-" notes.
         if (value is not null && store == World.Site.Stores[0] && command.Args[0] != "tape"
-            && key.Contains("/reached/", StringComparison.Ordinal))
+            && key.Split("/reached/") is [_, var name] && !name.StartsWith("whole-", StringComparison.Ordinal))
             World.Numbers[command.Node.Volume] = ManualRecovery.NumberOf(key);
     }
 
