@@ -238,9 +238,12 @@ internal sealed class PartTransfer(
             bool isRepaired = fresh is not null
                 && (target.IsFirst || (await _transfer.CopyAsync(target, [fresh], cancellationToken)).Count == 0);
             report(isRepaired ? $"{fault} It is copied again.{advice}" : fault + advice);
-            if (!isRepaired)
-                _ = Interlocked.Increment(ref _lostCount);
-            if (!isRepaired && isOwn)
+            if (isRepaired)
+                continue;
+            _ = Interlocked.Increment(ref _lostCount);
+
+            // A clone or a rebuilt volume may use any copy of its origin.
+            if (isOwn || await VolumeRecord.IsHeirAsync(source, fsid, ownFsid, cancellationToken))
                 await target.Set.Damage.RecordAsync(ownFsid, DamageLedger.BadCopies, cancellationToken);
         }
     }

@@ -3,7 +3,9 @@ using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Hosting;
 
@@ -215,6 +217,26 @@ internal sealed class RemovalPlannerTests
         _ = await site.InitAsync();
 
         Assert.That(await site.CommandAsync("status"), Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Damage_ThatAnHeirMeetsWhileItFillsANewStore_IsInItsLedger()
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        _ = await site.ReleaseAsync();
+        var rollBack = site.Volume.TakeSnapshot();
+        site.Write(13);
+        _ = await site.RunOnceAsync();
+        rollBack();
+        _ = await site.CommandAsync("verify --quick");
+        await site.DamageAsync('a', 10);
+
+        (site.Names, site.Disks['b']) = ("ab", new SimulatedStore());
+        _ = await site.InitAsync();
+        _ = await site.CommandAsync("archive file11");
+
+        var heir = await VolumeEpoch.FindAsync(site.Volume, site.Contents.Store, default);
+        Assert.That(await DamageLedger.LacksCopiesAsync(site.Contents.Store, heir.Number, default));
     }
 
     [Test]
