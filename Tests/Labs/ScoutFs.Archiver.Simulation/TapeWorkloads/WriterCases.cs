@@ -55,12 +55,14 @@ internal sealed class WriterCases(TapeAdministrator admin) : TapeHistory(admin)
     }
 
     // Returns the nodes that have written with each drive.
-    private Dictionary<SimUnit, HashSet<string>> WatchWriters(TimeSpan duration, HashSet<int>? counts = null)
+    private Dictionary<SimUnit, HashSet<string>> WatchWriters(
+        TimeSpan duration, HashSet<int>? counts = null, bool ignoresCatalogue = false)
     {
         Dictionary<SimUnit, HashSet<string>> writers = [];
         Observe(call =>
         {
-            if (call.Task.Operation != Operation.Write)
+            if (call.Task.Operation != Operation.Write
+                || (ignoresCatalogue && call.Task.DataOut.Span.IndexOf("catalogue/"u8) >= 0))
                 return;
             writers[call.Unit] = [.. writers.GetValueOrDefault(call.Unit, []), call.Command.Node.Name];
             call.Unit.Spend(World.Scheduler.Now - call.Unit.BusyUntil + duration);
@@ -73,11 +75,11 @@ internal sealed class WriterCases(TapeAdministrator admin) : TapeHistory(admin)
     {
         await BeginSharingAsync();
         HashSet<int> counts = [];
-        var writers = WatchWriters(TimeSpan.FromSeconds(20), counts);
+
+        // The mover writes the catalogue itself, in any drive. That turn is short, so file data follows it there.
+        var writers = WatchWriters(TimeSpan.FromSeconds(20), counts, ignoresCatalogue: true);
         _ = await ExpectAsync(0, "tape flush");
         Require(counts.Max() == 4, "the drives do not write at once", counts.Max());
-
-        // The mover writes the catalogue itself, in any drive.
         Require(writers.Values.Count(nodes => nodes.Contains(_borrower.Node.Name)) == 2, "the shares are unequal");
         await Admin.DrainAsync();
         Require(
