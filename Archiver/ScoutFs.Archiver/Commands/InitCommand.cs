@@ -162,7 +162,7 @@ internal static class InitCommand
             () => setup.CheckedCount);
         var stores = await setup.ApplyAsync(cancellationToken);
         host.RememberSettings(setup.Mark.Id, file, settings.Stores);
-        foreach (string line in plan.Losses.Concat(plan.Notices).Concat(setup.Leaving.Notices).Concat(plan.Mistakes))
+        foreach (string line in plan.Losses.Concat(plan.Notices).Concat(plan.Mistakes))
             await Console.Error.WriteLineAsync(NameText.Escape(line));
         foreach (var (location, isNew) in stores)
             Console.WriteLine($"{(isNew ? "Initialized the archive in" : "There is an archive in")} {location}.");

@@ -31,7 +31,7 @@ internal sealed class StoreRemoval
     public IReadOnlyList<string> Mistakes { get; init; } = [];
 
     /// <summary>What else the administrator must know.</summary>
-    public List<string> Notices { get; } = [];
+    public List<string> Notices { get; init; } = [];
 
     /// <summary>The records that are lost, with the numbers of their volumes.</summary>
     public List<(ulong Number, HistoryLoss Loss)> Periods { get; } = [];

@@ -231,7 +231,9 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         bool isHalfMade = false;
         foreach (var place in places.Where(place => place.Existing != 0))
         {
-            if (place.Unfinished?.Matches(await volume.FindInodeAsync(place.Existing, CancellationToken.None)) == true)
+            if ((place.Unfinished is not null || place.Existing != record.Ino)
+                && await volume.FindInodeAsync(place.Existing, CancellationToken.None) is { } inode
+                && (place.Unfinished?.Matches(inode) == true || UnfinishedFile.IsLeftOf(record, inode)))
             {
                 isHalfMade = true;
                 fail(place.Path, UnfinishedFile.HalfMade);
@@ -308,7 +310,11 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
             rules.IgnoresCase ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal);
         await foreach (var (ino, name, _) in volume.ListDirectoryAsync(inode.Ino, cancellationToken))
             entries[name] = ino;
-        return new Made(record, inode.Ino, place.Path) { Entries = entries, Xattrs = found.Xattrs };
+        return new Made(record, inode.Ino, place.Path)
+        {
+            Entries = entries,
+            Markers = UnfinishedFile.Among(found.Xattrs),
+        };
     }
 
     // With an ACL, the group's bits are the limit for all of its entries.
@@ -347,7 +353,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     private static async Task ReturnNamesAsync(
         CatalogueTree tree, NameConflictResolver names, Dictionary<ulong, Made> directories, CancellationToken end)
     {
-        if (!directories.Values.Any(directory => UnfinishedFile.IsAmong(directory.Xattrs)))
+        if (!directories.Values.Any(directory => directory.Markers?.Count > 0))
             return;
         var taken = new HashSet<(ulong, string)>();
         var originals = new List<(InodeRecord Record, LinkRecord Link)>();
@@ -355,8 +361,8 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         {
             foreach (var link in record.Links)
             {
-                var xattrs = directories.GetValueOrDefault(link.Directory)?.Xattrs;
-                var left = UnfinishedFile.Of(xattrs, RecordText.Decode(link.Name));
+                var markers = directories.GetValueOrDefault(link.Directory)?.Markers;
+                var left = UnfinishedFile.Of(markers, RecordText.Decode(link.Name));
                 if (left?.Version == ArchivedVersion.IdOf(record))
                     originals.Add((record, link));
                 else if (left?.Matches(record) == true && names.Holds(record, link))
@@ -435,7 +441,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         // Only of a directory that is not from this restore.
         public Dictionary<string, ulong>? Entries { get; init; }
 
-        public IReadOnlyDictionary<string, byte[]>? Xattrs { get; init; }
+        public Dictionary<string, byte[]>? Markers { get; init; }
 
         public bool IsResumed { get; init; }
 
@@ -446,7 +452,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
             {
                 Existing = Entries?.GetValueOrDefault(name) ?? 0,
                 IsBesideOthers = Entries is not null,
-                Unfinished = UnfinishedFile.Of(Xattrs, name),
+                Unfinished = UnfinishedFile.Of(Markers, name),
                 IsResumed = IsResumed,
             };
         }

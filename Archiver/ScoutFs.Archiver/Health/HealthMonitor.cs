@@ -22,6 +22,9 @@ internal sealed class HealthMonitor(
     /// <summary>The code of a verdict that is only late.</summary>
     public const string Unchecked = "health-unknown";
 
+    /// <summary>The code for a volume that does not answer.</summary>
+    public const string NoVolume = "volume-unavailable";
+
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan UnhealthyInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(2);
@@ -56,7 +59,7 @@ internal sealed class HealthMonitor(
         }
         finally
         {
-            Fail(new Problem("volume-unavailable", "The archiver waits for the volume. The log says why."));
+            Fail(new Problem(NoVolume, "The archiver waits for the volume. The log says why."));
         }
     }
 
@@ -73,7 +76,7 @@ internal sealed class HealthMonitor(
         }
         catch (VolumeCallException exception)
         {
-            Fail(new Problem("volume-unavailable", exception.Message));
+            Fail(new Problem(NoVolume, exception.Message));
         }
         catch (Exception exception) when (exception is StoreException or IOException or UnauthorizedAccessException)
         {

@@ -26,7 +26,6 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
     : IAsyncDisposable
 {
     private const string Starting = "Waiting to start. The log says for what.";
-    private const string NoVolume = "volume-unavailable";
 
     private readonly ArchiverSettings _settings = host.ReadSettings(config);
     private readonly DateTimeOffset _started = host.Time.GetUtcNow();
@@ -97,7 +96,7 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
         }
         catch (Exception exception)
         {
-            _waiting = [new Problem(session is null ? NoVolume : "archiver-waiting", exception.Message)];
+            _waiting = [new Problem(session is null ? HealthMonitor.NoVolume : "archiver-waiting", exception.Message)];
             if (session is not null)
                 await session.DisposeAsync();
             throw;
@@ -108,7 +107,7 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
     private async Task ExplainOutageAsync(string fault, CancellationToken cancellationToken)
     {
         var outage = StoreHealth.Unavailable(_settings.Store.Name, fault);
-        _waiting = [outage, .. _waiting.Where(problem => problem.Code == NoVolume)];
+        _waiting = [outage, .. _waiting.Where(problem => problem.Code == HealthMonitor.NoVolume)];
         try
         {
             using var volume = await host.OpenVolumeAsync(_settings.Volume, "", cancellationToken);
@@ -117,7 +116,7 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
         }
         catch (VolumeCallException exception)
         {
-            _waiting = [outage, new Problem(NoVolume, exception.Message)];
+            _waiting = [outage, new Problem(HealthMonitor.NoVolume, exception.Message)];
             throw;
         }
     }

@@ -32,42 +32,32 @@ internal sealed class LeavingStores(
     /// <summary>The earlier stores were those of the same mount point, and not of the original of a drill.</summary>
     public bool IsSameVolume { get; set; } = true;
 
-    /// <summary>The volume is mounted, although it may never have been archived.</summary>
-    public bool IsMounted { get; set; }
-
     /// <summary>Names of the stores whose path now leads to a copy, as after a swap of disks.</summary>
     public IReadOnlyCollection<string> Copied { get; set; } = [];
 
     /// <summary>Names of the stores that the administrator has replaced by empty ones.</summary>
     public IReadOnlyCollection<string> Replaced { get; set; } = [];
 
-    /// <summary>What the administrator must know of moves that may be drills, after <see cref="FindAsync"/>.</summary>
-    public IEnumerable<string> Notices => Unlabeled.Select(old => (IsSameVolume
-            ? $"The volume is not mounted, so the earlier store {old.Location} stays usable."
-            : $"This host used the store {old.Location} for another mount point, so it was not compared, and stays "
-                + "usable.")
-        + " If you have moved the archive, stop all archivers that still use that store, and keep it until "
-        + "\"scoutfs-archiver verify\" finds no fault on any volume of the archive.");
-
-    private List<StoreSettings> Unlabeled { get; set; } = [];
-
-    /// <summary>Returns the names of all leaving stores, the known locations, and those that can be read.</summary>
+    /// <summary>Returns the names of all leaving stores, the known locations, those that can be read, and what the
+    /// administrator must know of moves that may be drills.</summary>
+    /// <param name="isMounted">The volume is mounted, although it may never have been archived.</param>
     /// <param name="archived">The volume; null if it is not mounted, or has never been archived.</param>
     /// <param name="earlier">The stores before the change, as far as this host knows them.</param>
     /// <param name="abandoned">Names of stores that are given up, and not read.</param>
     /// <param name="end">Cancels the call.</param>
-    public async Task<(string[] Names, List<StoreSettings> Located, List<ArchiveStore> Readable)> FindAsync(
+    public async Task<(string[] Names, List<StoreSettings> Located, List<ArchiveStore> Readable, string[] Notices)>
+    FindAsync(
+        bool isMounted,
         IArchiveVolume? archived,
         IReadOnlyList<StoreSettings> earlier,
         IReadOnlyCollection<string> abandoned,
         CancellationToken end)
     {
         // A new volume is about to be rebuilt, from whichever copy of a store is left.
-        bool checksMoves = archived is not null || !IsMounted;
+        bool checksMoves = archived is not null || !isMounted;
         var left = earlier.ExceptBy(configured.Select(PlaceOf), PlaceOf).ToList();
         var moved = left.FindAll(old => checksMoves && !Removed.Contains(old.Name)
             && found.Exists(one => one.Settings.Name == old.Name || one is { LabeledName: null, Mark: { } }));
-        Unlabeled = IsSameVolume && IsMounted ? [] : moved;
         var located = left.FindAll(old => Removed.Contains(old.Name) || (IsSameVolume && moved.Contains(old)));
         var copied = checksMoves && Replaced.Count == 0 ? await ListCopiesAsync(archived, earlier, end) : [];
         var readable = located.Where(store => !abandoned.Contains(store.Name)).Select(openAlone).ToList();
@@ -75,8 +65,15 @@ internal sealed class LeavingStores(
         _ = readable.RemoveAll(store => !store.IsReadable);
         var successors = archived is null ? [] : await RequireSuccessorsLeaveAsync(readable, abandoned, end);
         var names = Removed.Union(Replaced).Union(copied).Union(successors).Union(located.Select(one => one.Name));
-        return ([.. names], located, readable);
+        return ([.. names], located, readable, IsSameVolume && isMounted ? [] : [.. moved.Select(DescribeUnlabeled)]);
     }
+
+    private string DescribeUnlabeled(StoreSettings old) => (IsSameVolume
+            ? $"The volume is not mounted, so the earlier store {old.Location} stays usable."
+            : $"This host used the store {old.Location} for another mount point, so it was not compared, and stays "
+                + "usable.")
+        + " If you have moved the archive, stop all archivers that still use that store, and keep it until "
+        + "\"scoutfs-archiver verify\" finds no fault on any volume of the archive.";
 
     // Buckets of different services can have the same name.
     private static (string, Uri?) PlaceOf(StoreSettings store) => (store.Location, store.Bucket?.Endpoint);

@@ -139,15 +139,15 @@ internal sealed class StoreSetup(
     {
         // A new volume is about to be rebuilt, from whichever store or backup is left.
         bool isArchived = volume is not null && (await volume.FindMarkAsync(end)).Seq > 0;
-        Leaving.IsMounted = volume is not null;
-        var (names, moved, leaving) = await Leaving.FindAsync(isArchived ? volume : null, earlier, abandoned, end);
+        var (names, moved, leaving, notices) =
+            await Leaving.FindAsync(volume is not null, isArchived ? volume : null, earlier, abandoned, end);
 
         // This is no error, because the same command runs on each node, and only the first removes the store.
         string[] mistakes = [.. abandoned.Except(names).Select(name =>
             $"--abandon {name} had no effect: this configuration takes no store of that name out of the archive.")];
         var remaining = _found.Where(store => store.Mark is not null).Select(one => OpenAlone(one.Settings)).ToList();
         if (names.Length == 0 || remaining.Count == 0)
-            return _plan = new StoreRemoval { Mistakes = mistakes };
+            return _plan = new StoreRemoval { Mistakes = mistakes, Notices = [.. notices] };
 
         string[] unread = [.. names.Except(leaving.Select(store => store.Label.Name))];
         string[] guarded = [.. names.Except(abandoned).Except(unread.Intersect(Leaving.Replaced))];
@@ -157,6 +157,7 @@ internal sealed class StoreSetup(
             GuardedForOffline = guarded,
             Fenced = isArchived && Leaving.IsSameVolume ? leaving : [],
             Mistakes = mistakes,
+            Notices = [.. notices],
         };
         plan.Notices.AddRange(unread.Except(Leaving.Replaced).Except(abandoned).Select(name =>
             $"The former store \"{name}\" could not be read, so it was not compared. Stop all archivers that still use "

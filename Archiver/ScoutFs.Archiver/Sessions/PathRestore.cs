@@ -128,6 +128,10 @@ internal sealed class PathRestore(
                     return UnfinishedFile.HalfMade;
             }
 
+            if (RestoreMarker.IsBlank(existing.Mode, existing.Uid, 0)
+                && (await search.FindAsync(path, cancellationToken)).History is { } known
+                && Select(known, null) is { } former && UnfinishedFile.IsLeftOf(former, existing))
+                return UnfinishedFile.HalfMade;
             output.Add(new NamedFile(path, existing.Ino, IsOperand: true), existing.Size, FileResult.Unchanged);
             return null;
         }

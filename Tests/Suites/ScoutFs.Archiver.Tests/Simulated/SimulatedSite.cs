@@ -124,8 +124,8 @@ internal sealed class SimulatedSite
     {
         using var setup = new StoreSetup(Settings, Open, Time) { Leaving = { Copied = Copied } };
         await setup.InspectAsync(replaced, None);
-        _ = await setup.PlanAsync(IsMounted ? Volume : null, Earlier, Abandoned, None);
-        Said.AddRange(setup.Leaving.Notices);
+        var plan = await setup.PlanAsync(IsMounted ? Volume : null, Earlier, Abandoned, None);
+        Said.AddRange(plan.Notices);
         _ = await setup.ApplyAsync(None);
         Earlier = Settings;
         _archiveId = setup.Mark.Id;
