@@ -232,12 +232,17 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         foreach (var place in places.Where(place => place.Existing != 0))
         {
             if ((place.Unfinished is not null || place.Existing != record.Ino)
-                && await volume.FindInodeAsync(place.Existing, CancellationToken.None) is { } inode
-                && (place.Unfinished?.Matches(inode) == true || UnfinishedFile.IsLeftOf(record, inode)))
+                && await volume.FindInodeAsync(place.Existing, CancellationToken.None) is { } inode)
             {
-                isHalfMade = true;
-                fail(place.Path, UnfinishedFile.HalfMade);
-                continue;
+                if (await UnfinishedFile.IsHalfMadeAsync(volume, inode, place.Unfinished, record))
+                {
+                    isHalfMade = true;
+                    fail(place.Path, UnfinishedFile.HalfMade);
+                    continue;
+                }
+
+                if (place.Unfinished?.FindWarning(inode) is { } warning)
+                    Report($"{place.Path}: {warning}");
             }
 
             await UnmarkAsync(IsDry || place.Unfinished is null ? [] : [place]);
@@ -355,8 +360,8 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     {
         if (!directories.Values.Any(directory => directory.Markers?.Count > 0))
             return;
-        var taken = new HashSet<(ulong, string)>();
-        var originals = new List<(InodeRecord Record, LinkRecord Link)>();
+        var holders = new Dictionary<(ulong, string), InodeRecord>();
+        var originals = new List<(InodeRecord Record, LinkRecord Link, UnfinishedFile Marker)>();
         await foreach (var record in tree.ReadAsync(end))
         {
             foreach (var link in record.Links)
@@ -364,14 +369,17 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
                 var markers = directories.GetValueOrDefault(link.Directory)?.Markers;
                 var left = UnfinishedFile.Of(markers, RecordText.Decode(link.Name));
                 if (left?.Version == ArchivedVersion.IdOf(record))
-                    originals.Add((record, link));
-                else if (left?.Matches(record) == true && names.Holds(record, link))
-                    _ = taken.Add((link.Directory, link.Name));
+                    originals.Add((record, link, left.WithCrtimeOf(record)));
+                else if (left is not null && names.Holds(record, link))
+                    holders[(link.Directory, link.Name)] = record;
             }
         }
 
-        foreach (var (record, link) in originals.Where(one => taken.Contains((one.Link.Directory, one.Link.Name))))
-            names.Assign(record, link);
+        foreach (var (record, link, marker) in originals)
+        {
+            if (holders.TryGetValue((link.Directory, link.Name), out var holder) && marker.Matches(holder))
+                names.Assign(record, link);
+        }
     }
 
     private async Task<Made> MakeDirectoryAsync(InodeRecord record, Place place, RestoreMarker? marker)

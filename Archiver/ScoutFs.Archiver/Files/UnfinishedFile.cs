@@ -4,6 +4,8 @@ using System.Globalization;
 using System.Linq;
 using System.Security.Cryptography;
 using System.Text;
+using System.Threading;
+using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Volumes;
 
@@ -15,7 +17,7 @@ namespace ScoutFs.Archiver.Files;
 /// <param name="Version">The ID of the version that is being restored.</param>
 /// <param name="Mtime">Its mtime in seconds, which the file gets together with its owner and mode.</param>
 /// <param name="IsRetained">It is retained, which the file becomes last.</param>
-/// <param name="Crtime">Its crtime, which the file gets together with its size; null in a marker of 1.3.4.</param>
+/// <param name="Crtime">Its crtime, which the file gets together with its size; null in an older marker.</param>
 internal sealed record UnfinishedFile(string Version, long Mtime, bool IsRetained, string? Crtime)
 {
     /// <summary>What the user must do about the half-made file.</summary>
@@ -47,20 +49,36 @@ internal sealed record UnfinishedFile(string Version, long Mtime, bool IsRetaine
             ? new UnfinishedFile(version, mtime, retained == "1", rest.FirstOrDefault())
             : null;
 
-    /// <summary>Whether an inode is a half-made copy of a record, as a restore before 1.3.5 may have left it.</summary>
-    /// <remarks>Without a marker, an empty file does not show where it came from.</remarks>
-    public static bool IsLeftOf(InodeRecord record, InodeState inode) => inode.Size > 0 && inode.Ino != record.Ino
-        && RestoreMarker.IsBlank(inode.Mode, inode.Uid, 0) && !RestoreMarker.IsBlank(record.Mode, record.Uid, 0)
-        && Of(record).Matches(inode);
-
-    /// <summary>Whether an inode is the half-made one, and has no data that the archive lacks.</summary>
-    public bool Matches(InodeState inode)
+    /// <summary>Whether an inode is half-made, and has no data that the archive lacks. Only then may the user be told
+    /// to delete it.</summary>
+    /// <param name="volume">The volume.</param>
+    /// <param name="inode">Its state, including all earlier writes.</param>
+    /// <param name="marker">The marker of its name; null: there is none.</param>
+    /// <param name="record">What the name is to become; null: unknown.</param>
+    public static async Task<bool> IsHalfMadeAsync(
+        IArchiveVolume volume, InodeState inode, UnfinishedFile? marker, InodeRecord? record)
     {
-        bool hasItsData = Version.EndsWith($".{inode.DataVersion}", StringComparison.Ordinal);
-        bool isNew = inode.IsFile ? RestoreMarker.IsBlank(inode.Mode, inode.Uid, inode.Size) : hasItsData;
-        return !inode.IsDirectory && (isNew || (hasItsData && TextOf(inode.Crtime) == Crtime))
-            && (inode.Mtime.Seconds == Mtime ? IsRetained && !inode.IsRetained : inode.Uid == 0);
+        bool isMarked = marker?.WithCrtimeOf(record).Matches(inode) == true;
+        if (!isMarked && !MayBeLeftOf(record, inode))
+            return false;
+
+        // A restore writes the release note before it sets the size, and a write outdates the note.
+        return !inode.IsFile || inode.Size == 0
+            || (await volume.FindReleasedAsync(inode.Ino, inode.DataVersion, CancellationToken.None) is { } copy
+                && copy.Version == inode.DataVersion && (isMarked || copy == record?.Copy));
     }
+
+    /// <summary>What the user must know of a marked inode that is not half-made; null: it is complete.</summary>
+    public string? FindWarning(InodeState inode) => LacksAttributes(inode)
+        ? $"The restore of version {Version} was interrupted. This file may have changed since, so it is kept. Check "
+            + "its owner and permissions."
+        : null;
+
+    /// <summary>Completes a marker that has no crtime, if the record is of its version.</summary>
+    public UnfinishedFile WithCrtimeOf(InodeRecord? record) =>
+        Crtime is null && record is not null && ArchivedVersion.IdOf(record) == Version
+            ? this with { Crtime = TextOf(record.Crtime) }
+            : this;
 
     /// <summary>Whether an archiver has made a record of the half-made file.</summary>
     public bool Matches(InodeRecord record) => ArchivedVersion.IdOf(record) != Version && Matches(record.ToState() with
@@ -77,6 +95,25 @@ internal sealed record UnfinishedFile(string Version, long Mtime, bool IsRetaine
     public byte[] ToBytes() =>
         Encoding.UTF8.GetBytes(FormattableString.Invariant($"{Version} {Mtime} {(IsRetained ? 1 : 0)} {Crtime}"));
 
+    // The first releases set no marker. An empty file then does not show where it came from.
+    private static bool MayBeLeftOf(InodeRecord? record, InodeState inode) =>
+        record is not null && inode.Size > 0 && inode.Ino != record.Ino
+        && RestoreMarker.IsBlank(inode.Mode, inode.Uid, 0) && !RestoreMarker.IsBlank(record.Mode, record.Uid, 0)
+        && Of(record).Matches(inode);
+
     private static string TextOf(RecordTime time) =>
         FormattableString.Invariant($"{time.Seconds}.{time.Nanoseconds:d9}");
+
+    // The target of a symbolic link is data, so only its crtime identifies it.
+    private bool Matches(InodeState inode)
+    {
+        bool hasItsVersion = Version.EndsWith($".{inode.DataVersion}", StringComparison.Ordinal);
+        bool isNew = inode.IsFile
+            ? RestoreMarker.IsBlank(inode.Mode, inode.Uid, inode.Size)
+            : hasItsVersion && !inode.IsSymbolicLink;
+        return (isNew || (hasItsVersion && TextOf(inode.Crtime) == Crtime)) && LacksAttributes(inode);
+    }
+
+    private bool LacksAttributes(InodeState inode) =>
+        !inode.IsDirectory && (inode.Mtime.Seconds == Mtime ? IsRetained && !inode.IsRetained : inode.Uid == 0);
 }

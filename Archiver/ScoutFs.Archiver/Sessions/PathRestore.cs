@@ -120,21 +120,7 @@ internal sealed class PathRestore(
         if (existing is not null && interrupted is null && !isBlank && !wanted.IsFilling)
             return exists;
         if (existing is { IsDirectory: false })
-        {
-            foreach (var link in await volume.ListLinksAsync(existing.Ino, cancellationToken))
-            {
-                var left = await FindUnfinishedAsync(link.Directory, RecordText.Decode(link.Name), cancellationToken);
-                if (left?.Matches(existing) == true)
-                    return UnfinishedFile.HalfMade;
-            }
-
-            if (RestoreMarker.IsBlank(existing.Mode, existing.Uid, 0)
-                && (await search.FindAsync(path, cancellationToken)).History is { } known
-                && Select(known, null) is { } former && UnfinishedFile.IsLeftOf(former, existing))
-                return UnfinishedFile.HalfMade;
-            output.Add(new NamedFile(path, existing.Ino, IsOperand: true), existing.Size, FileResult.Unchanged);
-            return null;
-        }
+            return await KeepFileAsync(path, existing, cancellationToken);
 
         bool isFilling = existing is not null && (wanted.IsFilling || User is not null);
         if (parent == 0 && !isFilling)
@@ -205,6 +191,24 @@ internal sealed class PathRestore(
         {
             return $"Cannot create {target}: {exception.Message}";
         }
+    }
+
+    // Returns why an existing file does not count as restored.
+    private async Task<string?> KeepFileAsync(string path, InodeState file, CancellationToken cancellationToken)
+    {
+        UnfinishedFile? marker = null;
+        foreach (var link in await session.Volume.ListLinksAsync(file.Ino, cancellationToken))
+            marker ??= await FindUnfinishedAsync(link.Directory, RecordText.Decode(link.Name), cancellationToken);
+        InodeRecord? record = null;
+        if ((marker is not null || RestoreMarker.IsBlank(file.Mode, file.Uid, 0))
+            && (await search.FindAsync(path, cancellationToken)).History is { } history)
+            record = history.Versions.FirstOrDefault(one => one.Id == marker?.Version)?.Record ?? Select(history, null);
+        if (await UnfinishedFile.IsHalfMadeAsync(session.Volume, file, marker, record))
+            return UnfinishedFile.HalfMade;
+        if (marker?.FindWarning(file) is { } warning)
+            output.Note($"{path}: {warning}");
+        output.Add(new NamedFile(path, file.Ino, IsOperand: true), file.Size, FileResult.Unchanged);
+        return null;
     }
 
     private async Task<UnfinishedFile?> FindUnfinishedAsync(ulong directory, string name, CancellationToken end) =>

@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Concurrent;
 using System.Linq;
-using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
@@ -328,116 +327,6 @@ internal sealed class FileOperationTests
             Assert.That(_archive.Volume.Read(ino), Is.EqualTo(Data));
             Assert.That((await _archive.Volume.FindInodeAsync(ino, CancellationToken.None))!.Mode, Is.EqualTo(0x81a4));
         }
-    }
-
-    [Test]
-    public async Task RestoreOfMissingFiles_RepeatedAfterAnInterruption_NamesTheUnfinishedFile(
-        [Values] bool isRecorded, [Values] bool hasAcl)
-    {
-        var (volume, none) = (_archive.Volume, CancellationToken.None);
-        await volume.LinkAsync(Ino, 1, "link", none);
-        var left = await InterruptRestoreAsync();
-
-        // An ACL changes the mode.
-        var withAcl = new InodeRecord { Ino = 0, Time = 0, Mode = 0x81b0, Mtime = left.Mtime };
-        if (hasAcl)
-            await volume.SetAttributesAsync(left.Ino, withAcl, none);
-        if (isRecorded)
-            await _archive.ArchiveAsync();
-
-        _archive.Said.Clear();
-        await FillRootAsync();
-        Assert.That(_archive.Said, Is.EqualTo([UnfinishedFile.HalfMade, UnfinishedFile.HalfMade]));
-
-        volume.Delete(await volume.FindEntryAsync(1, "file", none));
-        await FillRootAsync();
-        ulong ino = await volume.FindEntryAsync(1, "file", none);
-        _ = await _archive.RecallAsync(ino);
-        Assert.That(volume.Read(ino), Is.EqualTo(Data));
-        Assert.That((await volume.FindInodeAsync(ino, none))!.Mode, Is.EqualTo(0x81a4));
-        Assert.That(await volume.FindEntryAsync(1, "link", none), Is.EqualTo(ino));
-        Assert.That(volume.Xattrs, Is.Empty);
-    }
-
-    [Test]
-    public async Task RestoreOfMissingFiles_BesideAnEmptyPrivateFileOfRoot_LeavesIt()
-    {
-        await _archive.ArchiveAsync();
-        _archive.Volume.Delete(Ino);
-        var log = new InodeRecord { Ino = 0, Time = 0, Mode = 0x8180 };
-        _ = await _archive.Volume.CreateAsync(1, "file", log, CancellationToken.None);
-
-        _archive.Said.Clear();
-        await FillRootAsync();
-        Assert.That(_archive.Said, Is.Empty);
-    }
-
-    [Test]
-    public async Task RestoreOfMissingFiles_AfterRootHasWrittenUnderTheName_KeepsThatFile([Values] bool isReplaced)
-    {
-        var (volume, none) = (_archive.Volume, CancellationToken.None);
-        ulong ino = (await InterruptRestoreAsync()).Ino;
-        if (isReplaced)
-        {
-            volume.Delete(ino);
-            (ino, _) = await volume.CreateAsync(1, "file", new InodeRecord { Ino = 0, Time = 0, Mode = 0x8180 }, none);
-        }
-
-        volume.Write(ino, "file", [4, 5]);
-        await _archive.ArchiveAsync();
-        Assert.That(await RunAsync(Releasing), Is.EqualTo(FileResult.Done));
-        _archive.Said.Clear();
-        await FillRootAsync();
-        Assert.That(_archive.Said, Is.Empty);
-
-        volume.Delete(ino);
-        await FillRootAsync();
-        ino = await volume.FindEntryAsync(1, "file", none);
-        _ = await _archive.RecallAsync(ino);
-        Assert.That(volume.Read(ino), Is.EqualTo(new byte[] { 4, 5 }));
-    }
-
-    [Test]
-    public async Task RestoreOfMissingFiles_AfterAnInterruptedEarlierRelease_NamesTheUnfinishedFile(
-        [Values] bool hasMarker)
-    {
-        var (volume, none, xattr) = (_archive.Volume, CancellationToken.None, UnfinishedFile.XattrOf("file"));
-        var left = await InterruptRestoreAsync();
-        await volume.RemoveXattrAsync(1, xattr, none);
-        if (hasMarker)
-            await volume.SetXattrAsync(1, xattr, Encoding.UTF8.GetBytes($"{Ino}.{left.DataVersion} 7 0"), none);
-
-        _archive.Said.Clear();
-        await FillRootAsync();
-        Assert.That(_archive.Said, Is.EqualTo([UnfinishedFile.HalfMade]));
-    }
-
-    // Returns the half-made file.
-    private async Task<InodeState> InterruptRestoreAsync()
-    {
-        var (volume, none) = (_archive.Volume, CancellationToken.None);
-        await _archive.ArchiveAsync();
-        volume.Delete(Ino);
-        volume.SettingAttributes = _ => throw new OperationCanceledException();
-        _ = await Assert.CatchAsync<OperationCanceledException>(FillRootAsync);
-        volume.SettingAttributes = _ => { };
-        return (await volume.FindInodeAsync(await volume.FindEntryAsync(1, "file", none), none))!;
-    }
-
-    private async Task FillRootAsync()
-    {
-        var catalogue = new CatalogueScan(_archive.Store, SimulatedVolume.Fsid);
-        var tree = await CatalogueTree.FindAsync(catalogue, 1, long.MaxValue, long.MaxValue, CancellationToken.None);
-        var root = (await _archive.Volume.FindInodeAsync(1, CancellationToken.None))!;
-        var restorer = new InodeRestorer(_archive.Volume, _archive.Contents) { IsBorrowing = true };
-        _ = await new TreeRestore(_archive.Volume, restorer, now: 0, (_, reason) => _archive.Said.Add(reason))
-            .RestoreTreeAsync(
-                new InodeRecord { Ino = 1, Time = 0, Mode = root.Mode, Crtime = root.Crtime },
-                tree,
-                new TreeRestore.Place(1, "", "") { Existing = 1 },
-                new RestoreMarker(1, ""),
-                _ => Task.FromResult(true),
-                CancellationToken.None);
     }
 
     private TreeRestore MakeTreeRestore(bool isResuming) => new(

@@ -123,7 +123,7 @@ internal sealed class SimulatedVolume : VolumeClient
     public IReadOnlyList<ulong> Damaged => [.. Xattrs.Keys.Where(key => key.Name == Mark).Select(key => key.Ino)];
 
     /// <summary>Writes a file whole; makes it when there is none.</summary>
-    public void Write(ulong ino, string name, byte[] contents, long mtime = 1000)
+    public void Write(ulong ino, string name, byte[] contents, long mtime = 1000, ulong? version = null)
     {
         var zeros = BigInteger.Zero;
         for (int at = 0; at < contents.Length; at += Content.BlockBytes)
@@ -139,7 +139,7 @@ internal sealed class SimulatedVolume : VolumeClient
             _model.Write(ino, new Content(contents, CountsHoles ? zeros : 0));
             Change(ino, file => file with
             {
-                State = file.State with { DataVersion = _model.NextVersion(), Mtime = new(mtime, 0) },
+                State = file.State with { DataVersion = version ?? _model.NextVersion(), Mtime = new(mtime, 0) },
                 Unwritten = file.Online & zeros,
             });
         }

@@ -1,0 +1,256 @@
+using System;
+using System.Collections.Concurrent;
+using System.Threading;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Archiver.Files;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Rebuilding;
+using ScoutFs.Archiver.Releasing;
+using ScoutFs.Archiver.Tests.Simulated;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Tests.Files;
+
+/// <summary>A repeated restore names each half-made file, and never one with data that the archive lacks.</summary>
+internal sealed class UnfinishedFileTests
+{
+    private const ulong Ino = 10;
+
+    private static readonly byte[] Data = [1, 2, 3];
+    private static readonly RecordTime Mtime = new(500, 0);
+
+    private readonly ConcurrentQueue<string> _notes = new();
+
+    private SimulatedArchive _archive = null!;
+
+    /// <summary>What the releases have written.</summary>
+    internal enum Marker
+    {
+        Current,
+        WithoutCrtime,
+        None,
+    }
+
+    private CatalogueScan Catalogue => new(_archive.Store, SimulatedVolume.Fsid);
+
+    [SetUp]
+    public async Task MakeFile()
+    {
+        _notes.Clear();
+        _archive = new SimulatedArchive();
+        _archive.Volume.TouchRoot();
+        _archive.Volume.Write(Ino, "file", Data, Mtime.Seconds);
+
+        // The clock of the volume stands still, so a later file would have the same crtime.
+        var born = new InodeRecord { Ino = 0, Time = 0, Crtime = Mtime };
+        await _archive.Volume.RestoreAsync(Ino, born, CancellationToken.None);
+    }
+
+    [Test]
+    public async Task RestoreOfMissingFiles_RepeatedAfterAnInterruption_NamesTheUnfinishedFile(
+        [Values(Marker.Current, Marker.WithoutCrtime)] Marker marker,
+        [Values] bool isRecorded,
+        [Values] bool hasAcl,
+        [Values(0x81a4u, 0x8180u)] uint mode)
+    {
+        var (volume, none) = (_archive.Volume, CancellationToken.None);
+        await volume.LinkAsync(Ino, 1, "link", none);
+        await volume.SetAttributesAsync(Ino, new InodeRecord { Ino = 0, Time = 0, Mode = mode, Mtime = Mtime }, none);
+        var left = await InterruptRestoreAsync(marker);
+
+        // An ACL changes the mode.
+        var withAcl = new InodeRecord { Ino = 0, Time = 0, Mode = 0x81b0, Mtime = left.Mtime };
+        if (hasAcl)
+            await volume.SetAttributesAsync(left.Ino, withAcl, none);
+        if (isRecorded)
+            await _archive.ArchiveAsync();
+
+        _archive.Said.Clear();
+        await FillRootAsync();
+        Assert.That(_archive.Said, Is.EqualTo([UnfinishedFile.HalfMade, UnfinishedFile.HalfMade]));
+
+        volume.Delete(await volume.FindEntryAsync(1, "file", none));
+        await FillRootAsync();
+        ulong ino = await volume.FindEntryAsync(1, "file", none);
+        _ = await _archive.RecallAsync(ino);
+        Assert.That(volume.Read(ino), Is.EqualTo(Data));
+        Assert.That((await volume.FindInodeAsync(ino, none))!.Mode, Is.EqualTo(mode));
+        Assert.That(await volume.FindEntryAsync(1, "link", none), Is.EqualTo(ino));
+        Assert.That(volume.Xattrs, Is.Empty);
+    }
+
+    [Test]
+    public async Task RestoreOfMissingFiles_BesideAnEmptyPrivateFileOfRoot_LeavesIt()
+    {
+        await _archive.ArchiveAsync();
+        _archive.Volume.Delete(Ino);
+        var log = new InodeRecord { Ino = 0, Time = 0, Mode = 0x8180 };
+        _ = await _archive.Volume.CreateAsync(1, "file", log, CancellationToken.None);
+
+        _archive.Said.Clear();
+        await FillRootAsync();
+        Assert.That(_archive.Said, Is.Empty);
+    }
+
+    [Test]
+    public async Task RestoreOfMissingFiles_AfterRootHasWrittenUnderTheName_KeepsThatFile(
+        [Values] Marker marker, [Values] bool isReplaced)
+    {
+        var (volume, none) = (_archive.Volume, CancellationToken.None);
+        var left = await InterruptRestoreAsync(marker);
+        ulong ino = left.Ino;
+        if (isReplaced)
+        {
+            volume.Delete(ino);
+            (ino, _) = await volume.CreateAsync(1, "file", new InodeRecord { Ino = 0, Time = 0, Mode = 0x8180 }, none);
+        }
+
+        // Each file counts its own versions.
+        volume.Write(ino, "file", [4, 5], version: left.DataVersion + (isReplaced ? 0ul : 1));
+        await _archive.ArchiveAsync();
+        await ReleaseAsync(ino);
+        _archive.Said.Clear();
+        await FillRootAsync();
+        Assert.That(_archive.Said, Is.Empty);
+        Assert.That(_notes, Has.Exactly(marker == Marker.None ? 0 : 1).Contains("Check its owner"));
+
+        volume.Delete(ino);
+        await FillRootAsync();
+        ino = await volume.FindEntryAsync(1, "file", none);
+        _ = await _archive.RecallAsync(ino);
+        Assert.That(volume.Read(ino), Is.EqualTo(new byte[] { 4, 5 }));
+    }
+
+    // The write gives the half-made copy of the first version the data_version, size and crtime of the second.
+    [Test]
+    public async Task RestoreOfMissingFiles_AfterAWriteToAnEarlierVersion_KeepsTheUnarchivedData([Values] Marker marker)
+    {
+        var volume = _archive.Volume;
+        await _archive.ArchiveAsync();
+        var first = await FindRecordAsync();
+        volume.Write(Ino, "file", [7, 8, 9], Mtime.Seconds, first.Copy!.Version + 1);
+        var left = await InterruptRestoreAsync(
+            marker, () => MakeRestore().RestoreFileAsync(first, [new(1, "file", "") { IsBesideOthers = true }]));
+        volume.Write(left.Ino, "file", [4, 5, 6], version: left.DataVersion + 1);
+
+        _archive.Said.Clear();
+        await FillRootAsync();
+        Assert.That(_archive.Said, Is.Empty);
+    }
+
+    // A second half-made copy, of the first version, is written once and renamed to the marked name.
+    [Test]
+    public async Task RestoreOfMissingFiles_BesideAFileThatLooksLikeTheMarkedOne_KeepsTheUnarchivedData()
+    {
+        var (volume, none) = (_archive.Volume, CancellationToken.None);
+        await _archive.ArchiveAsync();
+        var first = await FindRecordAsync();
+        volume.Write(Ino, "file", [7, 8, 9], Mtime.Seconds, first.Copy!.Version + 1);
+        volume.Delete((await InterruptRestoreAsync(Marker.Current)).Ino);
+        var (ino, _) = await volume.CreateAsync(1, "file", first, none);
+        await volume.SetReleasedAsync(ino, first.Copy, isBorrowed: true, none);
+        await volume.RestoreAsync(ino, first, none);
+        volume.Write(ino, "file", [4, 5, 6], version: first.Copy.Version + 1);
+
+        _archive.Said.Clear();
+        await FillRootAsync();
+        Assert.That(_archive.Said, Is.Empty);
+        Assert.That(_notes, Has.One.Contains("Check its owner"));
+    }
+
+    [Test]
+    public async Task RestoreOfMissingFiles_WhereRootHasReplacedAHalfMadeSymlink_KeepsOnlyTheNewOne(
+        [Values] bool isReplaced)
+    {
+        var (volume, none) = (_archive.Volume, CancellationToken.None);
+        var link = new InodeRecord { Ino = 0, Time = 0, Mode = 0xa1ff, Target = "old", Mtime = Mtime, Crtime = Mtime };
+        var (ino, _) = await volume.CreateAsync(1, "symlink", link, none);
+        await volume.RestoreAsync(ino, link, none);
+        await volume.SetAttributesAsync(ino, link, none);
+        await _archive.ArchiveAsync();
+        volume.Delete(ino);
+        await InterruptAsync(FillRootAsync);
+        if (isReplaced)
+        {
+            volume.Delete(await volume.FindEntryAsync(1, "symlink", none));
+            _ = await volume.CreateAsync(1, "symlink", link with { Target = "new" }, none);
+        }
+
+        _archive.Said.Clear();
+        await FillRootAsync();
+        Assert.That(_archive.Said, Has.Exactly(isReplaced ? 0 : 1).EqualTo(UnfinishedFile.HalfMade));
+        Assert.That(_notes, Has.Exactly(isReplaced ? 1 : 0).Contains("Check its owner"));
+    }
+
+    [Test]
+    public async Task RestoreOfMissingFiles_AfterAnInterruptionThatLeftNoMarker_NamesTheUnfinishedFile()
+    {
+        _ = await InterruptRestoreAsync(Marker.None);
+
+        _archive.Said.Clear();
+        await FillRootAsync();
+        Assert.That(_archive.Said, Is.EqualTo([UnfinishedFile.HalfMade]));
+    }
+
+    // Archives and deletes the file, and returns the half-made one.
+    private async Task<InodeState> InterruptRestoreAsync(Marker marker, Func<Task>? restore = null)
+    {
+        var (volume, none) = (_archive.Volume, CancellationToken.None);
+        await _archive.ArchiveAsync();
+        volume.Delete(Ino);
+        await InterruptAsync(restore ?? FillRootAsync);
+        foreach (var ((directory, xattr), value) in volume.Xattrs)
+        {
+            if (marker == Marker.None)
+                await volume.RemoveXattrAsync(directory, xattr, none);
+            else if (marker == Marker.WithoutCrtime)
+                await volume.SetXattrAsync(directory, xattr, value[..Array.LastIndexOf(value, (byte)' ')], none);
+        }
+
+        return (await volume.FindInodeAsync(await volume.FindEntryAsync(1, "file", none), none))!;
+    }
+
+    private async Task InterruptAsync(Func<Task> restore)
+    {
+        _archive.Volume.SettingAttributes = _ => throw new OperationCanceledException();
+        _ = await Assert.CatchAsync<OperationCanceledException>(() => restore());
+        _archive.Volume.SettingAttributes = _ => { };
+    }
+
+    private async Task ReleaseAsync(ulong ino)
+    {
+        var (volume, exclude) = (_archive.Volume, _archive.Archive.Exclude);
+        var releaser = new SpaceReleaser(
+            volume, SimulatedVolume.Fsid, _archive.Release, exclude, _archive.Contents, _archive.Report, _archive.Time);
+        var releasing = new FileReleasing(volume, releaser, new ExcludedPaths(exclude), _archive.Time);
+        await new TreeWalk(volume, releasing, (_, _, _) => { }).RunAsync(["file"], CancellationToken.None);
+        Assert.That((await volume.FindInodeAsync(ino, CancellationToken.None))!.OfflineBlocks, Is.EqualTo(1));
+    }
+
+    private async Task<InodeRecord> FindRecordAsync() =>
+        (await PathHistory.FindAsync(Catalogue, ["file"], NameRules.Exact, CancellationToken.None)).At(long.MaxValue)!;
+
+    private async Task FillRootAsync()
+    {
+        var tree = await CatalogueTree.FindAsync(Catalogue, 1, long.MaxValue, long.MaxValue, CancellationToken.None);
+        var root = (await _archive.Volume.FindInodeAsync(1, CancellationToken.None))!;
+        _ = await MakeRestore().RestoreTreeAsync(
+            new InodeRecord { Ino = 1, Time = 0, Mode = root.Mode, Crtime = root.Crtime },
+            tree,
+            new TreeRestore.Place(1, "", "") { Existing = 1 },
+            new RestoreMarker(1, ""),
+            _ => Task.FromResult(true),
+            CancellationToken.None);
+    }
+
+    private TreeRestore MakeRestore() => new(
+        _archive.Volume,
+        new InodeRestorer(_archive.Volume, _archive.Contents) { IsBorrowing = true },
+        now: 0,
+        (_, reason) => _archive.Said.Add(reason))
+    {
+        Report = _notes.Enqueue,
+    };
+}
