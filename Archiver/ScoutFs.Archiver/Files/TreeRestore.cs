@@ -67,8 +67,6 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     {
         if (WhyNotRestore(record) is { } reason)
             throw new VolumeCallException(VolumeFault.Gone, reason);
-        if (places.Select(place => place.Unfinished).FirstOrDefault(one => one?.Matches(record) == true) is { } left)
-            throw new VolumeCallException(VolumeFault.Changed, left.Superseded);
         if (Copies is not null && record.Copy is { } copy
             && await Copies.IsThereAsync(copy, CancellationToken.None) is not true and var isThere)
         {
@@ -174,7 +172,8 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     // Not cancelable, so that an interrupted command leaves no half-made file.
     private async Task<ulong> MakeFileAsync(InodeRecord record, IReadOnlyList<Place> places)
     {
-        var marked = places.Where(place => place.IsBesideOthers).ToList();
+        // Each name needs the marker, because the user may delete only some of them.
+        var marked = places.Any(place => place.IsBesideOthers) ? places : [];
         foreach (var (directory, name, _) in marked)
         {
             await volume.SetXattrAsync(
@@ -210,7 +209,9 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
             : await restorer.ResumeAsync(ino, record, CancellationToken.None);
         if (progress == RestoreProgress.Foreign)
             throw new VolumeCallException(VolumeFault.Changed, Exists);
-        if (progress == RestoreProgress.Done)
+        if (progress == RestoreProgress.Touched)
+            Report($"{places[0].Path}: {InodeRestorer.TouchedWarning}");
+        if (progress is RestoreProgress.Done or RestoreProgress.Touched)
             return;
         foreach (var place in places.Skip(1))
             await volume.LinkAsync(ino, place.Directory, place.Name, CancellationToken.None);
@@ -229,6 +230,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     private async Task FillAsync(InodeRecord record, List<Place> places)
     {
         bool isHalfMade = false;
+        await FindResumedLinksAsync(places);
         foreach (var place in places.Where(place => place.Existing != 0))
         {
             if ((place.Unfinished is not null || place.Existing != record.Ino)
@@ -236,7 +238,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
             {
                 if (await UnfinishedFile.IsHalfMadeAsync(volume, inode, place.Unfinished, record))
                 {
-                    isHalfMade = true;
+                    isHalfMade = _isRepeatable = true;
                     fail(place.Path, UnfinishedFile.HalfMade);
                     continue;
                 }
@@ -249,8 +251,10 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
             Kept(new NamedFile(place.Path, place.Existing, IsOperand: false), record.Size, FileResult.Unchanged);
         }
 
-        if (isHalfMade || places.FindAll(place => place.Existing == 0) is not [var first, ..] missing
-            || await SkipMovedAsync(record, first))
+        if (isHalfMade || places.FindAll(place => place.Existing == 0) is not [var first, ..] missing)
+            return;
+        missing.ForEach(place => place.Unfinished?.ThrowIfMatches(record));
+        if (await SkipMovedAsync(record, first))
             return;
         if (SkipsMoved && places.Exists(place => place.Existing == record.Ino) && await MayLinkAsync(record.Ino))
         {
@@ -263,6 +267,18 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         _ = await RestoreFileAsync(record, missing);
         if (places.Find(place => place.Existing != 0).Path is { } other)
             Report($"{first.Path}: It was a hard link to {other}, and is now a separate file.");
+    }
+
+    // A resumed directory is not listed, but an interrupted restore may have linked an existing file into it.
+    private async Task FindResumedLinksAsync(List<Place> places)
+    {
+        var known = places.Find(place => place.Existing != 0);
+        for (int i = 0; i < places.Count && known.Existing != 0; i++)
+        {
+            if (places[i] is { IsResumed: true, Directory: not 0 } place
+                && await volume.FindEntryAsync(place.Directory, place.Name, CancellationToken.None) == known.Existing)
+                places[i] = place with { Existing = known.Existing, Unfinished = known.Unfinished };
+        }
     }
 
     private async Task<bool> MayLinkAsync(ulong ino) =>

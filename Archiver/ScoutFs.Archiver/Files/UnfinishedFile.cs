@@ -25,10 +25,6 @@ internal sealed record UnfinishedFile(string Version, long Mtime, bool IsRetaine
 
     private const string Prefix = RestoreMarker.Xattr + ".";
 
-    /// <summary>What the user must do if a record of the half-made file is selected.</summary>
-    public string Superseded =>
-        $"This version is from an interrupted restore. Restore the file by its path with --version {Version}.";
-
     /// <summary>Name of the xattr for a directory entry.</summary>
     public static string XattrOf(string name) => Prefix
         + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(RecordText.Encode(name))).AsSpan(0, 16));
@@ -61,18 +57,23 @@ internal sealed record UnfinishedFile(string Version, long Mtime, bool IsRetaine
         bool isMarked = marker?.WithCrtimeOf(record).Matches(inode) == true;
         if (!isMarked && !MayBeLeftOf(record, inode))
             return false;
+        if (!inode.IsFile)
+        {
+            var (target, device) = await volume.ReadNodeAsync(inode, CancellationToken.None);
+            return (target is null ? null : RecordText.Encode(target)) == record?.Target && device == record?.Device;
+        }
 
         // A restore writes the release note before it sets the size, and a write outdates the note.
-        return !inode.IsFile || inode.Size == 0
+        return inode.Size == 0
             || (await volume.FindReleasedAsync(inode.Ino, inode.DataVersion, CancellationToken.None) is { } copy
                 && copy.Version == inode.DataVersion && (isMarked || copy == record?.Copy));
     }
 
     /// <summary>What the user must know of a marked inode that is not half-made; null: it is complete.</summary>
-    public string? FindWarning(InodeState inode) => LacksAttributes(inode)
-        ? $"The restore of version {Version} was interrupted. This file may have changed since, so it is kept. Check "
-            + "its owner and permissions."
-        : null;
+    public string? FindWarning(InodeState inode) => IsComplete(inode)
+        ? null
+        : $"The restore of version {Version} was interrupted. This file may have changed since, so it is kept. Check "
+            + "its owner, permissions and data.";
 
     /// <summary>Completes a marker that has no crtime, if the record is of its version.</summary>
     public UnfinishedFile WithCrtimeOf(InodeRecord? record) =>
@@ -83,13 +84,24 @@ internal sealed record UnfinishedFile(string Version, long Mtime, bool IsRetaine
     /// <summary>Whether an archiver has made a record of the half-made file.</summary>
     public bool Matches(InodeRecord record) => ArchivedVersion.IdOf(record) != Version && Matches(record.ToState() with
     {
-        Uid = record.Uid,
         Size = record.Size,
         DataVersion = record.Copy?.Version ?? 0,
         Mtime = record.Mtime,
         Crtime = record.Crtime,
         IsRetained = record.IsRetained,
     });
+
+    /// <summary>Refuses to restore a record of the half-made file.</summary>
+    /// <exception cref="VolumeCallException">The record is one.</exception>
+    public void ThrowIfMatches(InodeRecord record)
+    {
+        if (Matches(record))
+        {
+            throw new VolumeCallException(
+                VolumeFault.Changed,
+                $"This version is from an interrupted restore. Restore the file by its path with --version {Version}.");
+        }
+    }
 
     /// <summary>Value of the xattr.</summary>
     public byte[] ToBytes() =>
@@ -104,16 +116,13 @@ internal sealed record UnfinishedFile(string Version, long Mtime, bool IsRetaine
     private static string TextOf(RecordTime time) =>
         FormattableString.Invariant($"{time.Seconds}.{time.Nanoseconds:d9}");
 
-    // The target of a symbolic link is data, so only its crtime identifies it.
-    private bool Matches(InodeState inode)
-    {
-        bool hasItsVersion = Version.EndsWith($".{inode.DataVersion}", StringComparison.Ordinal);
-        bool isNew = inode.IsFile
-            ? RestoreMarker.IsBlank(inode.Mode, inode.Uid, inode.Size)
-            : hasItsVersion && !inode.IsSymbolicLink;
-        return (isNew || (hasItsVersion && TextOf(inode.Crtime) == Crtime)) && LacksAttributes(inode);
-    }
+    // Owner and mode prove nothing, because an administrator may have corrected them.
+    private bool Matches(InodeState inode) => !IsComplete(inode)
+        && (inode is { IsFile: true, Size: 0 }
+            || (HasVersion(inode) && (!inode.IsFile || TextOf(inode.Crtime) == Crtime)));
 
-    private bool LacksAttributes(InodeState inode) =>
-        !inode.IsDirectory && (inode.Mtime.Seconds == Mtime ? IsRetained && !inode.IsRetained : inode.Uid == 0);
+    private bool IsComplete(InodeState inode) =>
+        inode.IsDirectory || (HasVersion(inode) && inode.Mtime.Seconds == Mtime && (inode.IsRetained || !IsRetained));
+
+    private bool HasVersion(InodeState inode) => Version.EndsWith($".{inode.DataVersion}", StringComparison.Ordinal);
 }

@@ -76,7 +76,9 @@ internal sealed class InodeRebuild(
             contents.Store.Set.Damage.Note(DamageLedger.LostFiles);
         }
 
-        if (progress == RestoreProgress.Done)
+        if (progress == RestoreProgress.Touched)
+            report($"{Path()}: {InodeRestorer.TouchedWarning}");
+        if (progress is RestoreProgress.Done or RestoreProgress.Touched)
         {
             result.Find();
             return;

@@ -21,6 +21,10 @@ internal sealed class InodeRestorer(IArchiveVolume volume, ContentsArchive conte
     /// <summary>The xattr with the POSIX ACL that is in effect.</summary>
     public const string AccessAcl = "system.posix_acl_access";
 
+    /// <summary>What the user must know of a <see cref="RestoreProgress.Touched"/> file.</summary>
+    public const string TouchedWarning =
+        "Its attributes were changed after the interruption, so it is kept. Check its owner and permissions.";
+
     private const ulong BlockBytes = 4096;
 
     /// <summary>All xattrs that grant access.</summary>
@@ -94,7 +98,7 @@ internal sealed class InodeRestorer(IArchiveVolume volume, ContentsArchive conte
         if (await volume.DescribeAsync([ino], cancellationToken) is not [var found])
             throw new VolumeCallException(VolumeFault.Gone, "It was deleted meanwhile.");
         var progress = ProgressOf(found, record);
-        if (progress == RestoreProgress.Done && record.IsRetained && !found.Inode.IsRetained)
+        if (progress is RestoreProgress.Done or RestoreProgress.Touched && record.IsRetained && !found.Inode.IsRetained)
             await volume.RetainAsync(ino, cancellationToken);
         return progress;
     }
@@ -129,8 +133,8 @@ internal sealed class InodeRestorer(IArchiveVolume volume, ContentsArchive conte
         if (found.Released?.Key != copy.Key && found.Tag?.Copy?.Key != copy.Key)
             return RestoreProgress.Foreign;
 
-        // Only root has access to an unfinished file. Another owner has changed the mtime since.
-        return inode.Uid == 0 || found.Tag is null ? RestoreProgress.Sized : RestoreProgress.Done;
+        // Only root has access to an unfinished file.
+        return inode.Uid == 0 || found.Tag is null ? RestoreProgress.Sized : RestoreProgress.Touched;
     }
 
     private async Task<string?> PunchHolesAsync(ulong ino, CopyRecord copy, CancellationToken cancellationToken)

@@ -12,6 +12,10 @@ internal enum RestoreProgress
     /// <summary>It is complete.</summary>
     Done,
 
+    /// <summary>It has its data. Either its owner has changed its mtime, or root has given it away unfinished.
+    /// </summary>
+    Touched,
+
     /// <summary>It has other data, so it must not be changed.</summary>
     Foreign,
 }

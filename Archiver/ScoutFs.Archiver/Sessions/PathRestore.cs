@@ -170,6 +170,8 @@ internal sealed class PathRestore(
                 Existing = isFilling ? existing!.Ino : 0,
                 IsWritable = User?.Target!.Names.Count == 0,
             };
+            if (wanted.Version is null)
+                place.Unfinished?.ThrowIfMatches(record);
             await RestoreAsync(path, history, record, place, existing is not null && !isFilling, cancellationToken);
             await ReportUnarchivedAsync(path, record, cancellationToken);
 

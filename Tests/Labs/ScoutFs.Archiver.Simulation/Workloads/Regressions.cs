@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Text.Json.Nodes;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Simulation.Hosts;
 using ScoutFs.Archiver.Simulation.Models;
@@ -44,6 +45,7 @@ internal sealed class Regressions(World world)
         ("stale-tag", 1, one => one.RecallWithStaleTagAsync()),
         ("dropped-member", 1, one => one.RollBackToDroppedMemberAsync()),
         ("reused-directory-number", 1, one => one.FillDirectoryAfterRollbackAsync()),
+        ("recorded-leftover", 1, one => one.RestoreAfterRecordedLeftoverAsync()),
         ("rebuild-into-rollback", 1, one => one.RebuildIntoRollbackAsync()),
         ("rebuild-unfinished-cloned", 2, one => one.Rebuilds.CopyUnfinishedAsync(isClone: true)),
         ("rebuild-unfinished-rolled-back", 2, one => one.Rebuilds.CopyUnfinishedAsync(isClone: false)),
@@ -428,6 +430,23 @@ internal sealed class Regressions(World world)
         var command = await (restore with { MayFail = true }).RunAsync(world);
         if (open != closed || !command.Prints("wider permissions") || Volume.Find("own/secret") is not null)
             throw new ViolationException("an open directory gets the files of a closed one", $"{command}");
+    }
+
+    // A killed restore has left an empty file, and an administrator has changed its mode.
+    private async Task RestoreAfterRecordedLeftoverAsync()
+    {
+        var (original, path) = (Volume.Find("small")!.State, Node.PathOf("small"));
+        Files.Remove("small");
+        await world.PassAsync(TimeSpan.FromMinutes(1));
+        ulong left = Volume.Create(SimVolume.Root, "small", original.Mode);
+        var marker = new UnfinishedFile($"{original.Ino}.{original.DataVersion}", original.Mtime.Seconds, false, null);
+        var root = Volume.Inodes[SimVolume.Root];
+        Volume.Put(root with { Xattrs = root.Xattrs.SetItem(UnfinishedFile.XattrOf("small"), marker.ToBytes()) });
+        await ExpectAsync(0, _node.RunOnce());
+        await ExpectAsync(1, new Request(_node, "restore", "--missing", path) { MayFail = true });
+        Files.Remove("small");
+        await ExpectAsync(1, new Request(_node, "restore", path) { MayFail = true });
+        await ExpectAsync(0, new Request(_node, "restore", "--version", $"{left}.0", path));
     }
 
     // The volume is an heir of its earlier number, as the target of an interrupted rebuild is.

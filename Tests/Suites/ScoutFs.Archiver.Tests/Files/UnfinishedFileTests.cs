@@ -52,7 +52,9 @@ internal sealed class UnfinishedFileTests
     public async Task RestoreOfMissingFiles_RepeatedAfterAnInterruption_NamesTheUnfinishedFile(
         [Values(Marker.Current, Marker.WithoutCrtime)] Marker marker,
         [Values] bool isRecorded,
-        [Values] bool hasAcl,
+        [Values] bool isEmpty,
+        [Values(0x8180u, 0x81b0u)] uint leftMode,
+        [Values(0u, 1001u)] uint leftUid,
         [Values(0x81a4u, 0x8180u)] uint mode)
     {
         var (volume, none) = (_archive.Volume, CancellationToken.None);
@@ -60,10 +62,17 @@ internal sealed class UnfinishedFileTests
         await volume.SetAttributesAsync(Ino, new InodeRecord { Ino = 0, Time = 0, Mode = mode, Mtime = Mtime }, none);
         var left = await InterruptRestoreAsync(marker);
 
-        // An ACL changes the mode.
-        var withAcl = new InodeRecord { Ino = 0, Time = 0, Mode = 0x81b0, Mtime = left.Mtime };
-        if (hasAcl)
-            await volume.SetAttributesAsync(left.Ino, withAcl, none);
+        // An ACL or an administrator changes the mode and the owner.
+        var changed = new InodeRecord { Ino = 0, Time = 0, Mode = leftMode, Uid = leftUid, Mtime = left.Mtime };
+        ulong ino = left.Ino;
+        if (isEmpty)
+        {
+            volume.Delete(ino);
+            (ino, _) = await volume.CreateAsync(1, "file", changed, none);
+            await volume.LinkAsync(ino, 1, "link", none);
+        }
+
+        await volume.SetAttributesAsync(ino, changed, none);
         if (isRecorded)
             await _archive.ArchiveAsync();
 
@@ -73,7 +82,7 @@ internal sealed class UnfinishedFileTests
 
         volume.Delete(await volume.FindEntryAsync(1, "file", none));
         await FillRootAsync();
-        ulong ino = await volume.FindEntryAsync(1, "file", none);
+        ino = await volume.FindEntryAsync(1, "file", none);
         _ = await _archive.RecallAsync(ino);
         Assert.That(volume.Read(ino), Is.EqualTo(Data));
         Assert.That((await volume.FindInodeAsync(ino, none))!.Mode, Is.EqualTo(mode));
@@ -161,22 +170,26 @@ internal sealed class UnfinishedFileTests
     }
 
     [Test]
-    public async Task RestoreOfMissingFiles_WhereRootHasReplacedAHalfMadeSymlink_KeepsOnlyTheNewOne(
-        [Values] bool isReplaced)
+    public async Task RestoreOfMissingFiles_OfAMarkedSymlink_NamesItOnlyIfItHasTheArchivedTarget(
+        [Values] bool isReplaced, [Values] bool isRecorded)
     {
         var (volume, none) = (_archive.Volume, CancellationToken.None);
         var link = new InodeRecord { Ino = 0, Time = 0, Mode = 0xa1ff, Target = "old", Mtime = Mtime, Crtime = Mtime };
         var (ino, _) = await volume.CreateAsync(1, "symlink", link, none);
         await volume.RestoreAsync(ino, link, none);
         await volume.SetAttributesAsync(ino, link, none);
+
+        // The simulated volume would use the highest inode number again.
+        volume.Write(ino + 1, "later", Data);
         await _archive.ArchiveAsync();
         volume.Delete(ino);
         await InterruptAsync(FillRootAsync);
-        if (isReplaced)
-        {
-            volume.Delete(await volume.FindEntryAsync(1, "symlink", none));
-            _ = await volume.CreateAsync(1, "symlink", link with { Target = "new" }, none);
-        }
+
+        // With the same target, this is what a restore leaves if it is killed before it sets the crtime.
+        volume.Delete(await volume.FindEntryAsync(1, "symlink", none));
+        _ = await volume.CreateAsync(1, "symlink", link with { Target = isReplaced ? "new" : "old" }, none);
+        if (isRecorded)
+            await _archive.ArchiveAsync();
 
         _archive.Said.Clear();
         await FillRootAsync();
@@ -192,6 +205,81 @@ internal sealed class UnfinishedFileTests
         _archive.Said.Clear();
         await FillRootAsync();
         Assert.That(_archive.Said, Is.EqualTo([UnfinishedFile.HalfMade]));
+    }
+
+    // A cleaning has removed the original from the tree.
+    [Test]
+    public async Task RestoreOfMissingFiles_WhereAHalfMadeFileHasAnotherName_DoesNotLinkItAgain()
+    {
+        var (volume, none) = (_archive.Volume, CancellationToken.None);
+        var marker = new UnfinishedFile("5.1", Mtime.Seconds, IsRetained: false, "500.000000000");
+        await volume.SetXattrAsync(1, UnfinishedFile.XattrOf("left"), marker.ToBytes(), none);
+        var (ino, _) = await volume.CreateAsync(1, "left", new InodeRecord { Ino = 0, Time = 0, Mode = 0x8180 }, none);
+        await volume.LinkAsync(ino, 1, "link", none);
+        await _archive.ArchiveAsync();
+        volume.Rename(ino, "link");
+
+        _archive.Said.Clear();
+        await FillRootAsync();
+        Assert.That(_archive.Said, Has.One.EndsWith("--version 5.1."));
+        Assert.That(await volume.FindEntryAsync(1, "left", none), Is.Zero);
+    }
+
+    [Test]
+    public async Task RestoreOfMissingFiles_WithALinkInAMissingDirectory_NamesEachLinkUntilItIsDeleted()
+    {
+        var (volume, none) = (_archive.Volume, CancellationToken.None);
+        var open = new InodeRecord { Ino = 0, Time = 0, Mode = 0x41ed, Mtime = Mtime };
+        var (directory, _) = await volume.CreateAsync(1, "sub", open, none);
+        await volume.SetAttributesAsync(directory, open, none);
+        await volume.LinkAsync(Ino, directory, "link", none);
+        volume.Write(directory + 1, "later", Data);
+        var left = await InterruptRestoreAsync(Marker.Current, () =>
+        {
+            volume.Delete(directory);
+            return FillRootAsync();
+        });
+        directory = await volume.FindEntryAsync(1, "sub", none);
+        Assert.That(await RepeatAsync(), Is.EqualTo([UnfinishedFile.HalfMade, UnfinishedFile.HalfMade]));
+
+        volume.Rename(left.Ino, "link", directory);
+        Assert.That(await RepeatAsync(), Is.EqualTo([UnfinishedFile.HalfMade]));
+
+        volume.Delete(left.Ino);
+        Assert.That(await RepeatAsync(), Is.Empty);
+        ulong ino = await volume.FindEntryAsync(1, "file", none);
+        Assert.That(await volume.FindEntryAsync(directory, "link", none), Is.EqualTo(ino));
+        Assert.That((await volume.FindInodeAsync(ino, none))!.Mode, Is.EqualTo(0x81a4));
+        Assert.That(volume.Xattrs, Is.Empty);
+
+        async Task<string[]> RepeatAsync()
+        {
+            await _archive.ArchiveAsync();
+            _archive.Said.Clear();
+            await FillRootAsync();
+            return [.. _archive.Said];
+        }
+    }
+
+    [Test]
+    public async Task RestoreTree_ResumedAfterAChown_WarnsAboutTheHalfMadeFile()
+    {
+        var (volume, none) = (_archive.Volume, CancellationToken.None);
+        await _archive.ArchiveAsync();
+        var tree = await CatalogueTree.FindAsync(Catalogue, 1, long.MaxValue, long.MaxValue, none);
+        Task RunAsync(bool isResuming) => MakeRestore(isResuming).RestoreTreeAsync(
+            new InodeRecord { Ino = 1, Time = 0, Mode = 0x41ed },
+            tree,
+            new TreeRestore.Place(1, "top", "top"),
+            new RestoreMarker(1, ""),
+            _ => Task.FromResult(true),
+            none);
+        await InterruptAsync(() => RunAsync(isResuming: false));
+        ulong ino = await volume.FindEntryAsync(await volume.FindEntryAsync(1, "top", none), "file", none);
+        await volume.SetAttributesAsync(ino, new InodeRecord { Ino = 0, Time = 0, Mode = 0x8180, Uid = 1001 }, none);
+
+        await RunAsync(isResuming: true);
+        Assert.That(_notes, Has.One.Contains("Check its owner"));
     }
 
     // Archives and deletes the file, and returns the half-made one.
@@ -245,12 +333,14 @@ internal sealed class UnfinishedFileTests
             CancellationToken.None);
     }
 
-    private TreeRestore MakeRestore() => new(
+    private TreeRestore MakeRestore(bool isResuming = false) => new(
         _archive.Volume,
         new InodeRestorer(_archive.Volume, _archive.Contents) { IsBorrowing = true },
         now: 0,
         (_, reason) => _archive.Said.Add(reason))
     {
+        IsResuming = isResuming,
+        SkipsMoved = true,
         Report = _notes.Enqueue,
     };
 }
