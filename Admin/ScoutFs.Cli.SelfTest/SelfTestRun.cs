@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.SelfTest.Harness;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Platform.Threading;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.SelfTest;
@@ -107,7 +108,7 @@ internal sealed class SelfTestRun(
         if (_abandoned.Count > 0 && _hungIn is null)
         {
             var grace = settings.Timeout < GracePeriod ? settings.Timeout : GracePeriod;
-            _ = await Task.WhenAny(Task.WhenAll(_abandoned), Task.Delay(grace, time));
+            _ = await Task.WhenAll(_abandoned).EndsWithinAsync(grace, time);
         }
 
         return await AttemptAsync(_ => scratch.Remove(), CancellationToken.None);

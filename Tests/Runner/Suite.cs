@@ -5,6 +5,7 @@ using System.IO;
 using System.Linq;
 using System.Threading.Tasks;
 using System.Xml.Linq;
+using ScoutFs.Platform.Threading;
 
 namespace ScoutFs.Runner;
 
@@ -138,7 +139,7 @@ internal sealed record Suite(string Name, string Project, string Folder)
         using var process = Process.Start(start)!;
         var copies = Task.WhenAll(CopyAsync(process.StandardOutput), CopyAsync(process.StandardError));
         var exit = process.WaitForExitAsync();
-        while (await Task.WhenAny(exit, Task.Delay(TimeSpan.FromMinutes(1))) != exit)
+        while (!await exit.EndsWithinAsync(TimeSpan.FromMinutes(1)))
         {
             if (DateTime.UtcNow - File.GetLastWriteTimeUtc(log) < SilenceLimit)
                 continue;
@@ -147,7 +148,7 @@ internal sealed record Suite(string Name, string Project, string Folder)
         }
 
         // A daemon that outlives a crashed test program may keep the pipes open.
-        await Task.WhenAny(copies, Task.Delay(TimeSpan.FromSeconds(5)));
+        _ = await copies.EndsWithinAsync(TimeSpan.FromSeconds(5));
         return process.ExitCode;
 
         async Task CopyAsync(StreamReader reader)

@@ -6,6 +6,7 @@ using System.Threading.Channels;
 using System.Threading.Tasks;
 using ScoutFs.AdminApi;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Platform.Threading;
 using Spectre.Console;
 
 namespace ScoutFs.Cli.Mounts;
@@ -120,7 +121,7 @@ internal sealed class UpNodes : IDisposable
                 await Task.WhenAll(_nodes.Select(static node => node.PollAsync()));
                 context.UpdateTarget(Render());
                 context.Refresh();
-                _ = await Task.WhenAny(end, Task.Delay(DrawInterval, _console.Time));
+                _ = await end.EndsWithinAsync(DrawInterval, _console.Time);
             }
         });
     }

@@ -8,6 +8,7 @@ using ScoutFs.AdminApi;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Platform.Processes;
+using ScoutFs.Platform.Threading;
 using Spectre.Console;
 
 namespace ScoutFs.Cli.Mounts;
@@ -68,7 +69,7 @@ internal sealed class UpSession
         _ = await Task.WhenAny(showing, end);
 
         // Do not block on a terminal that has stopped accepting output.
-        if (await Task.WhenAny(showing, Task.Delay(DrawTimeout, _console.Time, CancellationToken.None)) != showing)
+        if (!await showing.EndsWithinAsync(DrawTimeout, _console.Time))
             _console.Output = TextWriter.Null;
         int exitCode = showing.IsCompleted ? await showing : 0;
         if (ended.IsCompleted)
@@ -115,7 +116,7 @@ internal sealed class UpSession
                 await PollAsync();
                 context.UpdateTarget(NodeView.Render([_node], _console.Time.GetUtcNow(), "Ctrl-C unmounts."));
                 context.Refresh();
-                _ = await Task.WhenAny(end, Task.Delay(DrawInterval, _console.Time));
+                _ = await end.EndsWithinAsync(DrawInterval, _console.Time);
             }
         });
     }
@@ -128,7 +129,7 @@ internal sealed class UpSession
         while (!end.IsCompleted)
         {
             await _console.Output.FlushAsync();
-            _ = await Task.WhenAny(end, Task.Delay(LineInterval, _console.Time));
+            _ = await end.EndsWithinAsync(LineInterval, _console.Time);
             await PollAsync();
             if (end.IsCompleted || _node.Status is not { } status)
                 continue;
@@ -184,7 +185,7 @@ internal sealed class UpSession
     private async Task<Task> ReportUntilAsync(Task<Task> end)
     {
         string reported = "";
-        while (await Task.WhenAny(end, Task.Delay(ReportInterval, _console.Time)) != end)
+        while (!await end.EndsWithinAsync(ReportInterval, _console.Time))
         {
             await PollAsync();
             string message = end.IsCompleted ? "" : _node.Status?.Message ?? "";

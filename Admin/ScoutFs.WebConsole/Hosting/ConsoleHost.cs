@@ -54,7 +54,7 @@ internal static class ConsoleHost
             }
             catch (Exception exception) when (!context.RequestAborted.IsCancellationRequested)
             {
-                await Console.Error.WriteLineAsync($"A page has failed: {exception}");
+                await Console.Error.WriteLineAsync($"A page has failed: {exception}", CancellationToken.None);
                 await AccessGate.RefuseAsync(
                     context, StatusCodes.Status500InternalServerError, "This page has failed. See the console's log.");
             }

@@ -73,7 +73,7 @@ internal sealed record AlertChannel(string Name, string Target, Func<Alert, Canc
             await client.AuthenticateAsync(mail.User, password.TrimEnd('\r', '\n'), end);
         }
 
-        _ = await client.SendAsync(message, end);
+        _ = await client.SendAsync(new SmtpSendRequest(message), end);
 
         // The server has the message, whatever happens now.
         await client.DisconnectAsync(quit: true, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -64,7 +64,7 @@ internal static class CleanCommand
             isHidden: cleaner.Deleted is not null && !Console.IsOutputRedirected);
         Console.WriteLine(result.Describe(isDry));
         foreach (string notice in result.Notices.Concat(cleaner.Damage))
-            await Console.Error.WriteLineAsync(NameText.Escape(notice));
+            await Console.Error.WriteLineAsync(NameText.Escape(notice), CancellationToken.None);
         return result;
     }
 

@@ -5,6 +5,7 @@ using System.CommandLine;
 using System.Linq;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Format;
@@ -59,11 +60,13 @@ internal static class HistoryCommand
             int depth = Math.Max((await volume.GetPolicyAsync(isFresh: false, end)).FolderDepth, names.Count + 1);
             await (parse.GetValue(by) is { } key ? SumAsync(entries, key, depth, isJson) : ListAsync(entries, isJson));
             if (session.Settings.JournalKeep is var keep && keep < age)
-                await Console.Error.WriteLineAsync($"The journal keeps only {keep.Days} days (journal.keepDays).");
+                await Console.Error.WriteLineAsync(
+                    $"The journal keeps only {keep.Days} days (journal.keepDays).", CancellationToken.None);
             if (unknownCount > 0)
             {
                 await Console.Error.WriteLineAsync(
-                    $"{unknownCount} entries have no path, and may belong here. \"history\" without FILE lists them.");
+                    $"{unknownCount} entries have no path, and may belong here. \"history\" without FILE lists them.",
+                    CancellationToken.None);
             }
 
             foreach (string message in omitted)

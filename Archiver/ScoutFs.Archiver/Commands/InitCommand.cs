@@ -148,7 +148,7 @@ internal static class InitCommand
         if (volume is not null)
         {
             foreach (string warning in PathWarnings.List(settings))
-                await Console.Error.WriteLineAsync(NameText.Escape(warning));
+                await Console.Error.WriteLineAsync(NameText.Escape(warning), CancellationToken.None);
         }
 
         // A store that another volume has at another location was copied, as for a drill, and not moved.
@@ -163,7 +163,7 @@ internal static class InitCommand
         var stores = await setup.ApplyAsync(cancellationToken);
         host.RememberSettings(setup.Mark.Id, file, settings.Stores);
         foreach (string line in plan.Losses.Concat(plan.Notices).Concat(plan.Mistakes))
-            await Console.Error.WriteLineAsync(NameText.Escape(line));
+            await Console.Error.WriteLineAsync(NameText.Escape(line), CancellationToken.None);
         foreach (var (location, isNew) in stores)
             Console.WriteLine($"{(isNew ? "Initialized the archive in" : "There is an archive in")} {location}.");
 
@@ -176,7 +176,7 @@ internal static class InitCommand
                 ? []
                 : await PolicyCheck.ListConflictsAsync(volume, set, settings.Release, cancellationToken);
             foreach (var conflict in conflicts)
-                await Console.Error.WriteLineAsync(NameText.Escape(conflict.Message));
+                await Console.Error.WriteLineAsync(NameText.Escape(conflict.Message), CancellationToken.None);
         }
 
         // A new archive marks its volume now, so that a second one is refused before it is created.
@@ -204,7 +204,7 @@ internal static class InitCommand
         }
 
         foreach (string fault in setup.Unavailable)
-            await Console.Error.WriteLineAsync(NameText.Escape($"{fault} It was not set up."));
+            await Console.Error.WriteLineAsync(NameText.Escape($"{fault} It was not set up."), CancellationToken.None);
         if (OperatingSystem.IsWindows())
         {
             var directories = settings.Stores.Where(store => store.IsDirectory).Select(store => store.Location);
@@ -245,11 +245,11 @@ internal static class InitCommand
         {
             // A read-only store must remain usable for a rebuild.
             await Console.Error.WriteLineAsync(
-                NameText.Escape($"Set clean.keepDays before cleaning. {exception.Message}"));
+                NameText.Escape($"Set clean.keepDays before cleaning. {exception.Message}"), CancellationToken.None);
         }
 
         if (retention.FindNotice(settings) is { } notice)
-            await Console.Error.WriteLineAsync(notice);
+            await Console.Error.WriteLineAsync(notice, CancellationToken.None);
     }
 
     // Stores can be set up before the volume is mounted. "run" then checks which archive owns it.

@@ -192,7 +192,8 @@ internal static class KeyCommands
                     holders.ForEach(holder => Print(settings.Name, holder, parse.GetValue(json)));
                     count += holders.Count;
                     if (holders is [])
-                        await Console.Error.WriteLineAsync($"Store \"{settings.Name}\" has no such key.");
+                        await Console.Error.WriteLineAsync(
+                            $"Store \"{settings.Name}\" has no such key.", CancellationToken.None);
                 }
                 catch (StoreException exception)
                 {

@@ -47,7 +47,7 @@ internal static class PolicyCommands
             var problems = await PolicyCheck.ListProblemsAsync(
                 session.Volume, session.Stores, session.Settings.Release, end);
             foreach (var problem in problems)
-                await Console.Error.WriteLineAsync(NameText.Escape(problem.Message));
+                await Console.Error.WriteLineAsync(NameText.Escape(problem.Message), CancellationToken.None);
             if (rules.Count == 0 && !isJson)
                 Console.WriteLine("The volume has no rules.");
             return problems.Count == 0 ? ExitCodes.Success : ExitCodes.Failed;
@@ -197,7 +197,8 @@ internal static class PolicyCommands
 
         await session.RequireAccessAsync(end);
         if (rule is { IsPlacing: true } && await FormatUpgrade.AllowPlacementAsync(session.Store, end))
-            await Console.Error.WriteLineAsync("The archive now has format 6, which older archivers refuse.");
+            await Console.Error.WriteLineAsync(
+                "The archive now has format 6, which older archivers refuse.", CancellationToken.None);
         await (rule is null
             ? volume.RemoveXattrAsync(InodeState.RootIno, xattr, end)
             : volume.SetXattrAsync(InodeState.RootIno, xattr, Encoding.UTF8.GetBytes(VolumePolicy.TextOf(rule)), end));

@@ -1,7 +1,7 @@
 using System;
-using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Platform.Processes;
+using ScoutFs.Platform.Threading;
 using Spectre.Console;
 
 namespace ScoutFs.Archiver.Commands;
@@ -50,7 +50,7 @@ internal static class ProgressLine
         {
             show(describe());
             var doing = WatchAsync(report);
-            while (await Task.WhenAny(doing, Task.Delay(Interval, CancellationToken.None)) != doing)
+            while (!await doing.EndsWithinAsync(Interval))
                 show(describe());
             await doing;
         }

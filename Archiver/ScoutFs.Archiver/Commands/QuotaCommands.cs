@@ -38,7 +38,7 @@ internal static class QuotaCommands
         {
             await PrintAsync(session, _ => true, parse.GetValue(json), end);
             foreach (var (message, _) in await new VolumeQuotas(session.Volume).ListIdleAsync(end))
-                await Console.Error.WriteLineAsync(message);
+                await Console.Error.WriteLineAsync(message, CancellationToken.None);
             return ExitCodes.Success;
         });
     }
@@ -160,7 +160,7 @@ internal static class QuotaCommands
         }
 
         if (quotas.Count > 0 && await FindCaveatAsync(session, end) is { } caveat)
-            await Console.Error.WriteLineAsync(caveat);
+            await Console.Error.WriteLineAsync(caveat, CancellationToken.None);
 
         string NameOf(Quota quota) => quota.Kind == TotalKind.Project
             ? $"{quota.Id}"

@@ -73,7 +73,8 @@ internal static class RebuildCommand
         {
             await Console.Error.WriteLineAsync(
                 "This was only a share. The volume is complete when the command without --join has succeeded; "
-                + "repeat that command if it was interrupted.");
+                + "repeat that command if it was interrupted.",
+                CancellationToken.None);
             return rebuild.Result.FaultCount == 0 ? ExitCodes.Success : ExitCodes.Failed;
         }
 
@@ -89,14 +90,16 @@ internal static class RebuildCommand
         {
             await Console.Error.WriteLineAsync(
                 $"Any number of files may be missing: volume {fsid:x16} was itself a rebuild that had not finished. "
-                + "Rebuild its origin too, with --from, into another volume.");
+                + "Rebuild its origin too, with --from, into another volume.",
+                CancellationToken.None);
             return false;
         }
 
         long until = await ArchivedUntil.ReadAsync(store, fsid, end);
         if (until > 0)
         {
-            await Console.Error.WriteLineAsync($"Changes after {ClockLog.TextOf(until)} may not have been archived.");
+            await Console.Error.WriteLineAsync(
+                $"Changes after {ClockLog.TextOf(until)} may not have been archived.", CancellationToken.None);
         }
         else if (await StoreMark.HasProofAsync(store, end)
             && (await MoverGroup.ReadAllAsync(store, fsid, end)).Movers.Values.All(mover => mover.Time > 0)
@@ -104,7 +107,8 @@ internal static class RebuildCommand
         {
             await Console.Error.WriteLineAsync(
                 "Any number of files may be missing: the archive does not show that an archiver has gone through all "
-                + $"of volume {fsid:x16}. If that was a rollback, clone or rebuild, its origin has the older files.");
+                + $"of volume {fsid:x16}. If that was a rollback, clone or rebuild, its origin has the older files.",
+                CancellationToken.None);
             return false;
         }
 
@@ -115,16 +119,20 @@ internal static class RebuildCommand
     {
         if (store.Fault is { } fault)
         {
-            await Console.Error.WriteLineAsync(NameText.Escape(
-                "The rebuild is noted only on the new volume. Until its archiver can write to the archive, do not let "
-                + $"the old volume clean it. {fault}"));
+            await Console.Error.WriteLineAsync(
+                NameText.Escape(
+                    "The rebuild is noted only on the new volume. Until its archiver can write to the archive, do not "
+                    + $"let the old volume clean it. {fault}"),
+                CancellationToken.None);
         }
 
         if (await session.Stores.First.CheckAsync(end) is { } refusal)
         {
-            await Console.Error.WriteLineAsync(NameText.Escape(
-                $"With this configuration the archiver recalls files, but archives no changes. In a drill, leave it "
-                + $"so. Otherwise: {refusal}"));
+            await Console.Error.WriteLineAsync(
+                NameText.Escape(
+                    "With this configuration the archiver recalls files, but archives no changes. In a drill, leave "
+                    + $"it so. Otherwise: {refusal}"),
+                CancellationToken.None);
         }
     }
 

@@ -75,7 +75,8 @@ internal static class RetentionCommand
             }
 
             if (!await Retirement.HasExpiredAsync(session.Store, other, cancellationToken))
-                await Console.Error.WriteLineAsync($"The period also applies to the volume {other:x16}.");
+                await Console.Error.WriteLineAsync(
+                    $"The period also applies to the volume {other:x16}.", CancellationToken.None);
         }
 
         using var scratch = new ScratchFile();

@@ -184,7 +184,8 @@ internal static class TapeListCommands
             }
 
             if (locating.UnplacedCount > 0)
-                await Console.Error.WriteLineAsync($"{locating.UnplacedCount} files are not on tape.");
+                await Console.Error.WriteLineAsync(
+                    $"{locating.UnplacedCount} files are not on tape.", CancellationToken.None);
             return exitCode;
 
             Task AddAsync(InodeState inode, ArchiveStore store, string barcode)

@@ -34,7 +34,8 @@ internal static class UpgradeCommand
 
     private static async Task<int> RunAsync(ArchiverHost host, ArchiveStore store, CancellationToken cancellationToken)
     {
-        await Console.Error.WriteLineAsync("Checking which archivers are running. This can take 40 seconds.");
+        await Console.Error.WriteLineAsync(
+            "Checking which archivers are running. This can take 40 seconds.", CancellationToken.None);
         bool isUpgraded = await FormatUpgrade.RunAsync(store, host.Time, cancellationToken);
         string phase = "Indexing the catalogue";
         await ProgressLine.RunAsync(() => phase, async report =>

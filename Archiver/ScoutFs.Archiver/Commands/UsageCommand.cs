@@ -98,7 +98,8 @@ internal static class UsageCommand
         {
             await Console.Error.WriteLineAsync(
                 "Copies are missing or damaged, but their files count as copied here. \"scoutfs-archiver verify\" "
-                + "names them.");
+                + "names them.",
+                CancellationToken.None);
         }
 
         if (isJson)

@@ -136,7 +136,7 @@ internal static class VerifyCommand
         });
         foreach (string fault in await ArchiveCheck.FindRecoveryFaultsAsync(session.Stores, cancellationToken))
         {
-            await Console.Error.WriteLineAsync(fault);
+            await Console.Error.WriteLineAsync(fault, CancellationToken.None);
             totals = totals.Add(new CheckTotals(Faults: 1));
         }
 
@@ -148,28 +148,33 @@ internal static class VerifyCommand
                 var loss = found with { IsAccepted = found.IsAccepted || acceptsLoss };
                 if (loss != found)
                     await history.RecordAsync(loss, cancellationToken);
-                await Console.Error.WriteLineAsync((one == number ? "" : $"Volume {one:x16}: ") + loss.Message);
+                await Console.Error.WriteLineAsync(
+                    (one == number ? "" : $"Volume {one:x16}: ") + loss.Message, CancellationToken.None);
                 totals = totals.Add(new CheckTotals(Faults: loss.IsAccepted ? 0 : 1));
             }
         }
 
         if (totals.Cold > 0)
-            await Console.Error.WriteLineAsync($"{totals.Cold} copies are cold, so only their lengths were compared.");
+            await Console.Error.WriteLineAsync(
+                $"{totals.Cold} copies are cold, so only their lengths were compared.", CancellationToken.None);
         if (totals.Unverified > 0)
         {
             await Console.Error.WriteLineAsync(
                 $"{totals.Unverified} cold copies were not verified in their store within a year. " + (restoresCold
                     ? "Their restore was requested. Repeat this command when it has finished, within a week."
-                    : "\"scoutfs-archiver verify --cold\" restores and reads them."));
+                    : "\"scoutfs-archiver verify --cold\" restores and reads them."),
+                CancellationToken.None);
         }
 
         if (totals.Online > 0)
-            await Console.Error.WriteLineAsync($"The data of {totals.Online} online files was compared, too.");
+            await Console.Error.WriteLineAsync(
+                $"The data of {totals.Online} online files was compared, too.", CancellationToken.None);
         if (totals.Uncompared > 0)
         {
             await Console.Error.WriteLineAsync(
                 $"The online data of {totals.Uncompared} sparse or partly offline files was not compared, because "
-                + "their copies are cold or unreadable. \"scoutfs-archiver compare\" names them.");
+                + "their copies are cold or unreadable. \"scoutfs-archiver compare\" names them.",
+                CancellationToken.None);
         }
 
         Console.WriteLine(Describe(totals));

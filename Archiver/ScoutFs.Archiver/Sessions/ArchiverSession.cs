@@ -211,7 +211,8 @@ internal sealed class ArchiverSession(
         {
             await Console.Error.WriteLineAsync(
                 $"The archive {Store.Name} was rolled back, or has just become the first store. "
-                + "\"scoutfs-archiver run\" completes it from the volume.");
+                + "\"scoutfs-archiver run\" completes it from the volume.",
+                CancellationToken.None);
         }
 
         return epoch;

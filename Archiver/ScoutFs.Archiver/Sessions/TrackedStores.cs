@@ -76,6 +76,6 @@ internal sealed class TrackedStores(ArchiverHost host)
         stores.Journal.Actor = actor;
         stores.Journal.NoteCommand(text);
         if (await stores.Journal.FlushAsync(volume, end) is { } fault)
-            await Console.Error.WriteLineAsync(NameText.Escape(fault));
+            await Console.Error.WriteLineAsync(NameText.Escape(fault), CancellationToken.None);
     }
 }

@@ -1,5 +1,6 @@
 using System;
 using System.Buffers.Text;
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Threading;
@@ -26,6 +27,7 @@ internal sealed class SystemCalls
     private readonly OpenThread?[] _open = new OpenThread?[64];
 
     /// <summary>Parses "number argument1 ... argument6 stack-pointer program-counter".</summary>
+    [SuppressMessage("Performance", "CA1517", Justification = "The loop writes to the span by reference.")]
     public static bool TryParse(ReadOnlySpan<byte> line, out int number, Span<ulong> values)
     {
         if (!Utf8Parser.TryParse(line, out number, out int length))

@@ -5,6 +5,7 @@ using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.Dentries;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Driver.Fuse.Threads;
+using ScoutFs.Platform.Threading;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 
@@ -62,7 +63,7 @@ internal sealed class AttributeInvalidator(
             workers.Add(_threads.RunAsync(() => Forget(inos, ref next)));
             ended = Task.WhenAll(workers);
         }
-        while (await Task.WhenAny(ended, Task.Delay(TimeoutMs)) != ended && Volatile.Read(ref next) < inos.Length - 1);
+        while (!await ended.EndsWithinAsync(TimeoutMs) && Volatile.Read(ref next) < inos.Length - 1);
     }
 
     /// <inheritdoc/>

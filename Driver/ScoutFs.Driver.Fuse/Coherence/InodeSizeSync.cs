@@ -7,6 +7,7 @@ using ScoutFs.Driver.Fuse.PageCache;
 using ScoutFs.Driver.Fuse.Primitives;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Platform.Linux;
+using ScoutFs.Platform.Threading;
 using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
@@ -173,7 +174,7 @@ internal sealed class InodeSizeSync(
                 break;
             if (PendingSizeOf(file.Ino) is not null)
                 return false;
-            _ = await Task.WhenAny(StatAsync(file.Ino, isUrgent: true), Task.Delay(blockedMs));
+            _ = await StatAsync(file.Ino, isUrgent: true).EndsWithinAsync(blockedMs);
             if (timeout.IsCompleted)
                 return false;
         }
@@ -213,7 +214,7 @@ internal sealed class InodeSizeSync(
             // While the lease keeps the lock on this node, no invalidation can cross a reply.
             var (_, lease) = await fs.BorrowAsync(ino, LockMode.Read, pages, default);
             var refreshed = CompareAsync(ino, isLocked, refreshes: true);
-            _ = await Task.WhenAny(refreshed, Task.Delay(LongestLoan));
+            _ = await refreshed.EndsWithinAsync(LongestLoan);
             if (lease is not null)
                 fs.EndFetch(lease);
             isDone = await refreshed;
@@ -364,7 +365,7 @@ internal sealed class InodeSizeSync(
 
         async Task WatchAsync()
         {
-            if (await Task.WhenAny(ended.Task, Task.Delay(LongestRefresh)) == ended.Task)
+            if (await ended.Task.EndsWithinAsync(LongestRefresh))
                 return;
             if (Refreshes.MarkOverdue(refresh))
                 await pages.DropAndRunAsync(ino, static () => { });

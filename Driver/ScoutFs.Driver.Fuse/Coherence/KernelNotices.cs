@@ -2,6 +2,7 @@ using System;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.PageCache;
+using ScoutFs.Platform.Threading;
 using ScoutFs.Volume.Mounting;
 
 namespace ScoutFs.Driver.Fuse.Coherence;
@@ -36,7 +37,7 @@ internal sealed class KernelNotices(FileSystem fs, PageCacheCoherence pages, Sel
 
         // Recipients need the lock, which may need a writeback that the kernel holds back until SETATTR is answered.
         var sent = fs.ReportAsync(NoticeKind.Truncated, ino, sizeBytes).AsTask();
-        while (!sent.IsCompleted && await Task.WhenAny(sent, Task.Delay(PollMs)) != sent)
+        while (!await sent.EndsWithinAsync(PollMs))
         {
             if (pages.Files.FindOpen(ino) is { DropStartedMs: not 0 and var startedMs }
                 && Environment.TickCount64 - startedMs >= BlockedMs)
@@ -66,7 +67,7 @@ internal sealed class KernelNotices(FileSystem fs, PageCacheCoherence pages, Sel
             // Two nodes that rename at the same time would each wait for a directory that the other has locked.
             var followed = Task.Run(() => FollowAsync(notice.Ino));
             while (!followed.IsCompleted && Volatile.Read(ref _moveCount) == 0)
-                _ = await Task.WhenAny(followed, Task.Delay(LookupRetryMs));
+                _ = await followed.EndsWithinAsync(LookupRetryMs);
         }
 
         if (notice.Kind == NoticeKind.LockRefused && LockOwners is not null)

@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.Dentries;
 using ScoutFs.Driver.Fuse.PageCache;
 using ScoutFs.Driver.Fuse.Protocol;
+using ScoutFs.Platform.Threading;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Locking;
@@ -229,7 +230,7 @@ internal sealed class PageCacheCoherence(
             return;
         int asked = file.ReadsBegun;
         var dropped = DropAnsweredAsync();
-        while (await Task.WhenAny(dropped, Task.Delay(PollMs)) != dropped)
+        while (!await dropped.EndsWithinAsync(PollMs))
         {
             // That WRITE may be waiting for this call.
             if (file.Buffered?.PartialPage is { To: > 0 } partial && partial != skipped
@@ -258,7 +259,7 @@ internal sealed class PageCacheCoherence(
         int? writebacks = file.WritebackCount;
 
         // Count polls, not time: while the daemon is not running, it cannot see a writeback either.
-        for (int polls = 0; await Task.WhenAny(dropped, Task.Delay(BlockedPollMs)) != dropped; polls++)
+        for (int polls = 0; !await dropped.EndsWithinAsync(BlockedPollMs); polls++)
         {
             int? current = file.WritebackCount;
             if (current is null || current != writebacks || !isBlocked())

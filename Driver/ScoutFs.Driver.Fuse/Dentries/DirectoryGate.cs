@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Platform.Threading;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse.Dentries;
@@ -39,7 +40,7 @@ internal sealed class DirectoryGate(DentryLeases leases, IDentryHost host, TimeP
         for (int pollMs = FirstPollMs; !leases.IsVerified(directory, loss); pollMs = Math.Min(2 * pollMs, LastPollMs))
         {
             var verification = JoinVerificationAsync(directory);
-            if (await EndsWithinAsync(verification, pollMs))
+            if (await verification.EndsWithinAsync(pollMs, time))
                 await verification;
             else if (interrupted.IsCancellationRequested)
                 return FsError.Cancelled;
@@ -106,7 +107,7 @@ internal sealed class DirectoryGate(DentryLeases leases, IDentryHost host, TimeP
             if (pending.Count == 0)
                 return;
             var sent = host.InvalidateAsync(directory, [.. pending.Select(static one => (one.Name, one.Unhashes))]);
-            if (!await EndsWithinAsync(sent, pending.Max(static one => one.Lease.ExpiresMs) - startedMs))
+            if (!await sent.EndsWithinAsync(pending.Max(static one => one.Lease.ExpiresMs) - startedMs, time))
                 return;
             bool[] isFound = await sent;
             var remaining = new List<Revocation>();
@@ -123,16 +124,6 @@ internal sealed class DirectoryGate(DentryLeases leases, IDentryHost host, TimeP
             if (pending.Count > 0)
                 await Task.Delay(TimeSpan.FromMilliseconds(RetryMs + (pending.Count / 10)), time);
         }
-    }
-
-    private async Task<bool> EndsWithinAsync(Task task, long timeoutMs)
-    {
-        using var timer = new CancellationTokenSource();
-        _ = await Task.WhenAny(task, Task.Delay(TimeSpan.FromMilliseconds(timeoutMs), time, timer.Token));
-#pragma warning disable VSTHRD103, CA1849 // The only callback stops the timer; CancelAsync uses another thread.
-        timer.Cancel();
-#pragma warning restore VSTHRD103, CA1849
-        return task.IsCompleted;
     }
 
     private readonly record struct Revocation(byte[] Name, DentryLease Lease, bool Unhashes);

@@ -6,6 +6,7 @@ using ScoutFs.Driver.Fuse.PageCache;
 using ScoutFs.Driver.Fuse.Primitives;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Driver.Fuse.Threads;
+using ScoutFs.Platform.Threading;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Mounting;
@@ -104,7 +105,7 @@ internal sealed class FuseFileCaches : IPageCacheControl
 
         // close(2) writes back again, which must not overlap an append, and then blocks until the current request ends.
         if (hasChanges)
-            _ = await Task.WhenAny(used, Task.Delay(closingMs));
+            _ = await used.EndsWithinAsync(closingMs);
     }
 
     /// <inheritdoc/>
@@ -124,7 +125,7 @@ internal sealed class FuseFileCaches : IPageCacheControl
     {
         // The kernel has no pages of an inode that it does not know.
         var written = _files.WriteOutAsync([.. inos.Where(_notifier.DropAttributes)]);
-        return await Task.WhenAny(written, Task.Delay(WriteBackTimeout)) == written && !inos.Any(_deferred.Has);
+        return await written.EndsWithinAsync(WriteBackTimeout) && !inos.Any(_deferred.Has);
     }
 
     /// <inheritdoc/>
@@ -289,7 +290,7 @@ internal sealed class FuseFileCaches : IPageCacheControl
             ino,
             handle => _files.Hold(handle, hold),
             hold.Range is null ? 0 : FuseNative.ReadWrite);
-        for (int polls = 0; !hold.HasBegun && await Task.WhenAny(used, Task.Delay(PollInterval)) != used; polls++)
+        for (int polls = 0; !hold.HasBegun && !await used.EndsWithinAsync(PollInterval); polls++)
         {
             // The lock holder may be waiting for a recall that depends on this call. Or, before it sends any request,
             // it may be waiting for a page whose READ is blocked on a recall.
@@ -324,7 +325,7 @@ internal sealed class FuseFileCaches : IPageCacheControl
         lock (_refusals)
             ended = _refusals.GetValueOrDefault(ino);
         if (ended is not null)
-            _ = await Task.WhenAny(ended, Task.Delay(RefusalTimeout));
+            _ = await ended.EndsWithinAsync(RefusalTimeout);
     }
 
     private enum HoldResult

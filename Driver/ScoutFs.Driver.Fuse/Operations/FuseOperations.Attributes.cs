@@ -3,6 +3,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.KernelCaches;
 using ScoutFs.Driver.Fuse.Protocol;
+using ScoutFs.Platform.Threading;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Primitives;
@@ -53,7 +54,7 @@ internal sealed partial class FuseOperations
 
         // Bounded wait: some callers hold the inode lock, which blocks the writeback.
         await (_kernelCaches.TryWriteBackAsync(ino, request.Interrupted)
-            ?? Task.WhenAny(_caches.HoldAsync(ino, static () => default).AsTask(), Task.Delay(HoleTimeoutMs)));
+            ?? _caches.HoldAsync(ino, static () => default).AsTask().EndsWithinAsync(HoleTimeoutMs));
         return await _fs.GetAttributesAsync(ino, request.Interrupted);
     }
 

@@ -131,7 +131,7 @@ internal sealed partial class FuseOperations
     private ulong? FindSectors(ulong ino) => _fs.TryGetAttributes(ino, out var item) ? SectorsOf(item) : null;
 
     private async ValueTask<(FsError Error, int Written)> WriteForCallerAsync(
-        FuseRequest request, FuseWriteIn wanted, Memory<byte> bytes)
+        FuseRequest request, FuseWriteIn wanted, ReadOnlyMemory<byte> bytes)
     {
         ulong ino = request.Header.Node;
         bool clearsSetId = (wanted.WriteFlags & FuseWriteIn.KillSetId) != 0;

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Threading.Tasks;
+using ScoutFs.Platform.Threading;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 
@@ -54,5 +55,5 @@ internal sealed class AtimeRefresher(FileSystem fs, SelfMountFiles files)
 
     // Returns false once scanning has been stopped.
     private async Task<bool> PauseAsync(TimeSpan time) =>
-        await Task.WhenAny(_end.Task, Task.Delay(time)) != _end.Task;
+        !await _end.Task.EndsWithinAsync(time);
 }

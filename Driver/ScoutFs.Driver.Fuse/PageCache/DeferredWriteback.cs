@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Platform.Threading;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
@@ -181,7 +182,7 @@ internal sealed class DeferredWriteback
 
             if (cancellationToken.IsCancellationRequested || _fs.FindWaiting(ino, blocksWriters: false) != 0)
                 return false;
-            _ = await Task.WhenAny(ended, Task.Delay(1, CancellationToken.None));
+            _ = await ended.EndsWithinAsync(1);
         }
     }
 

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Platform.Threading;
 
 namespace ScoutFs.Driver.Fuse.PageCache;
 
@@ -81,7 +82,7 @@ internal sealed class MtimeGuard(SelfMountFiles files)
                 _batch.AddRange(_times.Keys);
             }
 
-            _ = await Task.WhenAny(files.WriteOutAsync([.. _batch]), Task.Delay(TimeoutMs));
+            _ = await files.WriteOutAsync([.. _batch]).EndsWithinAsync(TimeoutMs);
             lock (_mutex)
             {
                 foreach (ulong ino in _batch)

@@ -8,6 +8,7 @@ using Microsoft.Win32.SafeHandles;
 using ScoutFs.Driver.Fuse.Primitives;
 using ScoutFs.Driver.Fuse.Threads;
 using ScoutFs.Platform.Linux;
+using ScoutFs.Platform.Threading;
 
 namespace ScoutFs.Driver.Fuse.Protocol;
 
@@ -39,7 +40,7 @@ internal sealed class FuseNotifier(SafeFileHandle? device)
             Volatile.Write(ref thread, 0);
             return isKnown;
         });
-        while (await Task.WhenAny(probe, Task.Delay(interval)) != probe)
+        while (!await probe.EndsWithinAsync(interval))
         {
             if (Volatile.Read(ref thread) is not 0 and var id && FuseNative.IsWaitingForPage(id))
                 onBlocked();

@@ -10,6 +10,7 @@ using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Runtime.Network;
 using ScoutFs.Cluster.Runtime.Wire;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Threading;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
@@ -96,7 +97,7 @@ internal sealed class FenceExchange : IAsyncDisposable
         await _stop.CancelAsync();
 
         // A device that hangs must not keep the process from exiting.
-        if (await Task.WhenAny(_running, Task.Delay(CallTimeout, _time, CancellationToken.None)) == _running)
+        if (await _running.EndsWithinAsync(CallTimeout, _time))
             _stop.Dispose();
     }
 

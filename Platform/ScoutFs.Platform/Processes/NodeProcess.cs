@@ -9,6 +9,7 @@ using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Platform.Linux;
+using ScoutFs.Platform.Threading;
 using ScoutFs.Platform.Windows;
 
 namespace ScoutFs.Platform.Processes;
@@ -176,7 +177,7 @@ public sealed class NodeProcess : IDisposable
     public async Task<string> GetLastWordsAsync()
     {
         // The pipe normally closes with the process, but a child process may have inherited it.
-        _ = await Task.WhenAny(_printing, Task.Delay(TimeSpan.FromSeconds(10)));
+        _ = await _printing.EndsWithinAsync(TimeSpan.FromSeconds(10));
         lock (_printed)
             return string.Join('\n', _printed);
     }

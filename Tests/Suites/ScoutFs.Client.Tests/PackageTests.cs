@@ -39,7 +39,7 @@ internal sealed class PackageTests
     {
         using var package = ZipFile.OpenRead(Path.Combine(Packages, $"ScoutFs.Client.{Version}.nupkg"));
         string[] names = [.. package.Entries.Select(entry => entry.FullName)];
-        foreach (string framework in new[] { "net8.0", "net10.0" })
+        foreach (string framework in new[] { "net8.0", "net11.0" })
         {
             Assert.That(names, Does.Contain($"lib/{framework}/ScoutFs.Client.dll"));
             Assert.That(names, Does.Contain($"lib/{framework}/ScoutFs.Client.xml"));

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Platform.Threading;
 using ScoutFs.Posix.Tests.Kernel;
 using ScoutFs.Testing.Sizes;
 
@@ -53,7 +54,7 @@ public sealed class CrossCacheTests : ClusterFixture
             Use();
             Cluster.SetStopped(0, true);
             var used = Task.Run(Use);
-            isServed = await Task.WhenAny(used, Task.Delay(500)) == used;
+            isServed = await used.EndsWithinAsync(500);
             Cluster.SetStopped(0, false);
             await used;
         }

@@ -4,6 +4,7 @@ using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Platform.Threading;
 using ScoutFs.Posix.Tests.Kernel;
 using ScoutFs.Testing.Sizes;
 using ScoutFs.Testing.Syscalls;
@@ -200,7 +201,7 @@ public sealed class CrossMappingTests : ClusterFixture
         });
 
         // Whoever hangs is freed, so that the test can fail.
-        while (await Task.WhenAny(read, Task.Delay(TimeSpan.FromSeconds(60))) != read)
+        while (!await read.EndsWithinAsync(TimeSpan.FromSeconds(60)))
             _ = reader.FailWaits(ino, Errno.EIO);
         await Task.WhenAll(read, staged);
     }
@@ -353,7 +354,7 @@ public sealed class CrossMappingTests : ClusterFixture
             Task unmount = Task.Run(() => Result.Of(Libc.Umount2(Cluster.PlaceOf(node), 0)).Ok());
             Task write = Task.Run(() => Roots[0].Write("lent", "new"));
             Task both = Task.WhenAll(unmount, write);
-            hasEnded = await Task.WhenAny(both, Task.Delay(TimeSpan.FromSeconds(60))) == both;
+            hasEnded = await both.EndsWithinAsync(TimeSpan.FromSeconds(60));
             await Cluster.EndAsync(node);
             await both;
         });

@@ -116,7 +116,7 @@ internal sealed unsafe class FileMachine : IDisposable
             _last.Enqueue(line);
     }
 
-    private string? Compare(int start, Span<byte> found)
+    private string? Compare(int start, ReadOnlySpan<byte> found)
     {
         int equal = _model.AsSpan(start, found.Length).CommonPrefixLength(found);
         return equal == found.Length

@@ -8,6 +8,7 @@ using System.Text;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.AdminApi;
+using ScoutFs.Platform.Threading;
 
 namespace ScoutFs.PowerShell.Tests;
 
@@ -334,7 +335,7 @@ internal sealed class ArchiveTests
         while (!failing.IsCompleted)
         {
             _ = _shell.Run("Get-ScoutFsDataWaiter | Where-Object Ino -eq $file.Ino | Stop-ScoutFsRecall");
-            _ = await Task.WhenAny(failing, Task.Delay(100));
+            _ = await failing.EndsWithinAsync(100);
         }
 
         Assert.That((await failing).FullyQualifiedErrorId, Does.StartWith("ScoutFs.Io,"));

@@ -4,6 +4,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
+using ScoutFs.Platform.Threading;
 using ScoutFs.Service.Tests.Network;
 using ScoutFs.Service.Windows;
 
@@ -80,7 +81,7 @@ internal sealed class SmbSharesTests
         if (isUnmounted)
             await unmounted.CancelAsync();
         _server.IsRunning = true;
-        while (await Task.WhenAny(restoring, Task.Delay(1)) != restoring)
+        while (!await restoring.EndsWithinAsync(1))
             _time.Advance(SmbShares.RetryInterval);
         await restoring;
         Assert.That(_server.Served, Has.Count.EqualTo(isUnmounted ? 0 : 1));

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Diagnostics.CodeAnalysis;
 using System.Linq;
 
 namespace ScoutFs.Archiver.Simulation.Scheduling;
@@ -26,6 +27,7 @@ internal sealed class Choices(ulong seed)
     public T? PickOrNull<T>(IEnumerable<T> items)
         where T : class => items.ToList() is { Count: > 0 } list ? list[Below(list.Count)] : null;
 
+    [SuppressMessage("Performance", "CA1517", Justification = "The loop writes to the span by reference.")]
     public void Fill(Span<byte> bytes)
     {
         foreach (ref byte value in bytes)

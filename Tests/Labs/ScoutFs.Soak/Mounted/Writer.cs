@@ -114,7 +114,7 @@ internal static partial class Writer
         }
     }
 
-    // RandomAccess.FlushToDisk and FileStream.Flush(true) of .NET 10 keep errors of fsync to themselves.
+    // RandomAccess.FlushToDisk and FileStream.Flush(true) ignore some errors of fsync.
     private static void Sync(SafeFileHandle file)
     {
         if (Fsync(file) != 0)

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Globalization;
 using System.Threading.Tasks;
+using ScoutFs.Platform.Threading;
 using ScoutFs.Testing.Simulation;
 using ScoutFs.Volume.Primitives;
 
@@ -248,7 +249,7 @@ public sealed class ErrorMachine
             if (why is not null && _way.Kind != ErrorKind.ForGood)
                 return $"{why}.\n  {history}";
             var stop = target.DisposeAsync().AsTask();
-            if (await Task.WhenAny(stop, Task.Delay(WaitTimeout, _world.Time)) != stop)
+            if (!await stop.EndsWithinAsync(WaitTimeout, _world.Time))
                 return $"Stopping the mount hangs.\n  {history}";
             await stop;
             return null;

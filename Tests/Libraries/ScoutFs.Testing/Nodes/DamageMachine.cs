@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Nodes;
+using ScoutFs.Platform.Threading;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Simulation;
 using ScoutFs.Volume.Primitives;
@@ -217,7 +218,7 @@ public static class DamageMachine
 
         private static async Task<bool> EndsAsync(Task task, TimeProvider time)
         {
-            if (await Task.WhenAny(task, Task.Delay(WaitTimeout, time)) != task)
+            if (!await task.EndsWithinAsync(WaitTimeout, time))
                 return false;
             await task;
             return true;

@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Platform.Threading;
 using ScoutFs.Testing.Model;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
@@ -170,7 +171,7 @@ internal sealed class VolumeVisitor(FileSystem fs, TimeProvider time)
     {
         CallCount++;
         var calling = call(CancellationToken.None).AsTask();
-        while (!calling.IsCompleted && await Task.WhenAny(calling, Task.Delay(ArchiveTimeout, time)) != calling)
+        while (!await calling.EndsWithinAsync(ArchiveTimeout, time))
         {
             foreach (var waiting in fs.ListWaiting(0, 0, 100))
                 _ = fs.FailWaiting(waiting.Ino, waiting.Block, waiting.Block, waiting.Op, FsError.Io);

@@ -1,5 +1,4 @@
 using System.Collections.Generic;
-using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
@@ -148,6 +147,6 @@ internal sealed class MountedClientsTests
         world.Leader.OnLocksRecovered(5);
         Assert.That(await world.Leader.ReclaimAsync(7), Is.EqualTo(FsError.None));
         Assert.That(recovery.LocksRecovered.IsCompleted, Is.True);
-        Assert.That(recovery.PendingRids.Any(), Is.False);
+        Assert.That(recovery.PendingRids, Is.Empty);
     }
 }

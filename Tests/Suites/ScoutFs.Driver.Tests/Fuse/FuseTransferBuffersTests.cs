@@ -29,7 +29,7 @@ internal sealed class FuseTransferBuffersTests
         }
     }
 
-    private static unsafe long AddressOf(Memory<byte> buffer)
+    private static unsafe long AddressOf(ReadOnlyMemory<byte> buffer)
     {
         using var pin = buffer.Pin();
         return (long)pin.Pointer;

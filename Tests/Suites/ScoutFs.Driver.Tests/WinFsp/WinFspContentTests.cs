@@ -12,6 +12,7 @@ using ScoutFs.Driver.WinFsp.Handles;
 using ScoutFs.Driver.WinFsp.Opens;
 using ScoutFs.Driver.WinFsp.Primitives;
 using ScoutFs.Driver.WinFsp.Settings;
+using ScoutFs.Platform.Threading;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Primitives;
 
@@ -222,7 +223,7 @@ internal sealed class WinFspContentTests : WinFspFixture
         Assert.That(await ExistsAsync(@"\f"), Is.EqualTo(NtStatus.Success));
         Assert.That((await TryOpenAsync(@"\f")).Status, Is.EqualTo(NtStatus.FileIsOffline));
         var opening = Windows.Opener.OpenAsync(new(@"\f", 0, ReadWrite, 0, MayRetry: true), None).AsTask();
-        while (await Task.WhenAny(opening, Task.Delay(1)) != opening)
+        while (!await opening.EndsWithinAsync(1))
             time.Advance(TimeSpan.FromMilliseconds(100));
         Assert.That((await opening).Status, Is.EqualTo(NtStatus.FileIsOffline));
         Assert.That(await ListAsync(@"\"), Is.EqualTo(new[] { "f" }));

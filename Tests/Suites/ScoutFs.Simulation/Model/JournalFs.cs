@@ -156,7 +156,7 @@ internal sealed class JournalFs : IFsUnderTest
         return FsError.None;
     }
 
-    private async Task WriteAsync(long offset, Memory<byte> batch)
+    private async Task WriteAsync(long offset, ReadOnlyMemory<byte> batch)
     {
         while (await _view.WriteAsync(offset, batch, CancellationToken.None) != FsError.None)
             await Task.Delay(TimeSpan.FromSeconds(2), _time);

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
@@ -78,6 +79,7 @@ internal sealed class EntryNames
         _isAssigned = true;
     }
 
+    [SuppressMessage("Performance", "CA1517", Justification = "The loop writes to the span by reference.")]
     private static bool TryAssign(Span<Entry> entries, ulong next)
     {
         Span<byte> name = stackalloc byte[FormatConstants.MaxNameBytes];

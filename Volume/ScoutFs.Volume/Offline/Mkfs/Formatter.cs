@@ -229,7 +229,7 @@ public static class Formatter
         return new Timespec { Sec = seconds, Nsec = (uint)(rest * TimeSpan.NanosecondsPerTick) };
     }
 
-    private static async ValueTask WriteLargeAsync(IBlockDevice meta, ulong blkno, Memory<byte> block) =>
+    private static async ValueTask WriteLargeAsync(IBlockDevice meta, ulong blkno, ReadOnlyMemory<byte> block) =>
         Require(
             await meta.WriteAsync((long)blkno * FormatConstants.LargeBlockBytes, block, CancellationToken.None),
             meta,

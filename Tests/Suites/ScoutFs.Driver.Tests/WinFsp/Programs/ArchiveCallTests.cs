@@ -8,6 +8,7 @@ using NUnit.Framework;
 using ScoutFs.Driver.WinFsp.Agents;
 using ScoutFs.Driver.WinFsp.Attributes;
 using ScoutFs.Driver.WinFsp.Primitives;
+using ScoutFs.Platform.Threading;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Primitives;
 using ScoutFs.WinFsp.Host.Calls;
@@ -102,7 +103,7 @@ internal sealed class ArchiveCallTests : DriveFixture
         await Mount.Caches.InvalidateAsync(ino, 0, 4096, async () =>
         {
             mapping = Kernel.Activity.Start(() => Assert.That(Kernel.Map(file, out _).Status, Is.Zero));
-            Assert.That(await Task.WhenAny(mapping, Task.Delay(200)), Is.Not.SameAs(mapping));
+            Assert.That(await mapping.EndsWithinAsync(200), Is.False);
             return false;
         });
 

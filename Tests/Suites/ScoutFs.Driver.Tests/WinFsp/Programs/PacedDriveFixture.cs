@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Driver.WinFsp.Settings;
+using ScoutFs.Platform.Threading;
 using ScoutFs.Testing.Windows.Drives;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Primitives;
@@ -34,7 +35,7 @@ internal abstract class PacedDriveFixture : DriveFixture
     public async Task StopClockAsync()
     {
         var unmounting = UnmountAsync().AsTask();
-        while (await Task.WhenAny(unmounting, Task.Delay(5)) != unmounting)
+        while (!await unmounting.EndsWithinAsync(5))
             Clock.Advance(TimeSpan.FromSeconds(1));
         _clock?.Dispose();
         _clock = null;

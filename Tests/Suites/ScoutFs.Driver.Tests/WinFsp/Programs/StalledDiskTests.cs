@@ -6,6 +6,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
+using ScoutFs.Platform.Threading;
 using ScoutFs.Testing;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Primitives;
@@ -44,7 +45,7 @@ internal sealed class StalledDiskTests : DriveFixture
         var file = Open(@"X:\f", Rights.AllWrite, FileMode.Create);
         var errors = new List<uint>();
         var flush = (await StallAsync([file], errors, blocked: 1))[0];
-        while (await Task.WhenAny(flush, Task.Delay(1)) != flush)
+        while (!await flush.EndsWithinAsync(1))
             _time.Advance(TimeSpan.FromSeconds(30));
         _stall!.SetResult();
         Assert.That(errors, Is.EqualTo(new[] { timeout }));

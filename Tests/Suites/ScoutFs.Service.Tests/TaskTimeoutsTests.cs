@@ -1,0 +1,32 @@
+using System;
+using System.IO;
+using System.Threading.Tasks;
+using Microsoft.Extensions.Time.Testing;
+using NUnit.Framework;
+using ScoutFs.Platform.Threading;
+
+namespace ScoutFs.Service.Tests;
+
+/// <summary>A bounded wait reports whether the task has ended.</summary>
+internal sealed class TaskTimeoutsTests
+{
+    [Test]
+    public async Task EndsWithin_TaskContinues_IsFalseAtTheTimeout()
+    {
+        var time = new FakeTimeProvider();
+        var waiting = new TaskCompletionSource().Task.EndsWithinAsync(1000, time);
+        time.Advance(TimeSpan.FromMilliseconds(999));
+        Assert.That(waiting.IsCompleted, Is.False);
+        time.Advance(TimeSpan.FromMilliseconds(1));
+        Assert.That(await waiting, Is.False);
+    }
+
+    [Test]
+    public async Task EndsWithin_TaskFails_IsTrueAndDoesNotThrow()
+    {
+        var work = new TaskCompletionSource();
+        var waiting = work.Task.EndsWithinAsync(1000, new FakeTimeProvider());
+        work.SetException(new IOException());
+        Assert.That(await waiting, Is.True);
+    }
+}
