@@ -82,5 +82,7 @@ internal sealed class SimProcess(Scheduler scheduler, string name)
         public override void Write(string? value) => WriteLine(value);
 
         public override void WriteLine(string? value) => Current.Value?.Print(value ?? "");
+
+        public override void WriteLine(ReadOnlySpan<char> buffer) => WriteLine(buffer.ToString());
     }
 }

@@ -77,19 +77,13 @@ internal sealed class GrpcClusterTests
             () =>
             {
                 var freed = new TaskCompletionSource();
-                int taken = 0;
                 for (int i = 0; i < 200; i++)
-                {
-                    _ = ThreadPool.QueueUserWorkItem(state =>
-                    {
-                        _ = Interlocked.Increment(ref taken);
-                        _ = SleepUntil(() => freed.Task.IsCompleted, 120);
-                    });
-                }
+                    _ = ThreadPool.QueueUserWorkItem(state => _ = SleepUntil(() => freed.Task.IsCompleted, 120));
 
-                // Work that is queued from now on waits behind the remaining items.
+                // Work that is queued from now on waits behind the remaining items. Threads that other work blocks
+                // count too, because a busy host replaces them so slowly that the heartbeat tokens would expire.
                 ThreadPool.GetMinThreads(out int minThreads, out _);
-                bool areTaken = SleepUntil(() => Volatile.Read(ref taken) >= Math.Min(minThreads, 200), 60);
+                bool areTaken = SleepUntil(() => CountBusyThreads() >= Math.Min(minThreads, 200), 60);
                 long[] before = Heard();
                 bool goOn = SleepUntil(() => Heard().Zip(before).All(static one => one.First > one.Second + 10), 15);
                 freed.SetResult();
@@ -120,6 +114,13 @@ internal sealed class GrpcClusterTests
                     () => Heard().Zip(start).All(static one => one.First >= one.Second + 3), "three heartbeats");
             }
             while (counters[Counter.QuorumSendHeartbeatDropped] != dropped);
+        }
+
+        static int CountBusyThreads()
+        {
+            ThreadPool.GetMaxThreads(out int max, out _);
+            ThreadPool.GetAvailableThreads(out int available, out _);
+            return max - available;
         }
 
         // Unlike a wait for a task, this does not make the pool add a thread.
