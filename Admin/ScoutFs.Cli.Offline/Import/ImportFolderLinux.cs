@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.IO;
 using System.Runtime.InteropServices;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
@@ -275,6 +276,21 @@ internal sealed class ImportFolderLinux : ImportFolder
         }
 
         public override List<ImportXattr> ReadXattrs() => Xattrs(Handle, null, FilePath);
+
+        // With O_NONBLOCK, RandomAccess ignores the offset and reads at the file position, which FindData moves.
+        protected override int ReadSome(Span<byte> target, long offsetBytes)
+        {
+            while (true)
+            {
+                if (Libc.ReadAt(Handle, target, target.Length, offsetBytes) is >= 0 and var count)
+                    return (int)count;
+                int number = Marshal.GetLastPInvokeError();
+                if (number == ImportNative.ErrorNotSeekable)
+                    return base.ReadSome(target, offsetBytes);
+                if (number != ImportNative.ErrorInterrupted)
+                    throw new IOException(Marshal.GetPInvokeErrorMessage(number), number);
+            }
+        }
     }
 
     private static Timespec ToTimespec(StatxTimestamp time) =>

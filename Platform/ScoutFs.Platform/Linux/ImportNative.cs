@@ -28,8 +28,14 @@ public static class ImportNative
     /// <summary>SEEK_HOLE.</summary>
     public const int SeekHole = 4;
 
+    /// <summary>EINTR.</summary>
+    public const int ErrorInterrupted = 4;
+
     /// <summary>ENXIO: SEEK_DATA found no more data.</summary>
     public const int ErrorNoAddress = 6;
+
+    /// <summary>ESPIPE: the file has no offsets.</summary>
+    public const int ErrorNotSeekable = 29;
 
     /// <summary>ERANGE: the buffer is too small.</summary>
     public const int ErrorRange = 34;
