@@ -1,3 +1,4 @@
+using System;
 using System.Linq;
 using System.Threading.Tasks;
 using BenchmarkDotNet.Columns;
@@ -36,7 +37,8 @@ internal static class Program
         }
 
         bool allRan = true;
-        foreach (var summary in BenchmarkSwitcher.FromAssembly(typeof(Program).Assembly).Run(args, MakeConfig()))
+        var switcher = BenchmarkSwitcher.FromAssembly(typeof(Program).Assembly);
+        foreach (var summary in await switcher.RunAsync(args, MakeConfig()))
             allRan &= !summary.HasCriticalValidationErrors;
         return allRan ? 0 : 1;
     }
@@ -49,6 +51,7 @@ internal static class Program
             .WithWarmupCount(4)
             .WithMaxIterationCount(20)
             .AsDefault())
+        .WithBuildTimeout(TimeSpan.FromMinutes(15))
         .AddDiagnoser(MemoryDiagnoser.Default)
         .WithSummaryStyle(SummaryStyle.Default.WithRatioStyle(RatioStyle.Value));
 }
