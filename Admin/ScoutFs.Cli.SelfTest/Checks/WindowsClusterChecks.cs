@@ -194,6 +194,10 @@ internal static class WindowsClusterChecks
         using var root = new DirectoryWatch(Win32.VolumeRootOf(test.SecondRoot), test.Token);
         using var watch = new DirectoryWatch(test.SecondRoot, test.Token);
         watch.WaitUntilActive(attempt => OsFiles.Put(test.PathOf($"probe{attempt}"), []));
+
+        // The watch may have reported one of the first three files, and a probe could then follow the renames.
+        OsFiles.Put(test.PathOf("probe"), []);
+        watch.WaitFor(ChangeAction.Added, "probe");
         Expect.Succeeds(OsFiles.Rename(test.PathOf("from"), test.PathOf("to")), "rename of an open file");
         Win32.PosixRename(test.PathOf("new"), test.PathOf("replaced"));
         Expect.Contents(test.SecondPathOf("replaced"), [1], "new file while the old one is open");
