@@ -4,9 +4,13 @@ using System.Threading.Tasks;
 using BenchmarkDotNet.Columns;
 using BenchmarkDotNet.Configs;
 using BenchmarkDotNet.Diagnosers;
+using BenchmarkDotNet.Environments;
 using BenchmarkDotNet.Jobs;
 using BenchmarkDotNet.Reports;
 using BenchmarkDotNet.Running;
+using BenchmarkDotNet.Toolchains;
+using BenchmarkDotNet.Toolchains.CsProj;
+using BenchmarkDotNet.Toolchains.DotNetCli;
 using Perfolizer.Horology;
 using ScoutFs.Benchmarks.Latency;
 
@@ -37,9 +41,8 @@ internal static class Program
         }
 
         bool allRan = true;
-        var switcher = BenchmarkSwitcher.FromAssembly(typeof(Program).Assembly);
-        foreach (var summary in await switcher.RunAsync(args, MakeConfig()))
-            allRan &= !summary.HasCriticalValidationErrors;
+        foreach (var summary in BenchmarkSwitcher.FromAssembly(typeof(Program).Assembly).Run(args, MakeConfig()))
+            allRan &= !summary.HasCriticalValidationErrors && summary.Reports.All(report => report.Success);
         return allRan ? 0 : 1;
     }
 
@@ -48,10 +51,24 @@ internal static class Program
     private static ManualConfig MakeConfig() => ManualConfig.Create(DefaultConfig.Instance)
         .AddJob(Job.Default
             .WithIterationTime(TimeInterval.FromMilliseconds(250))
+            .WithRuntime(CoreRuntime.Core10_0)
+            .WithToolchain(MakeToolchain())
             .WithWarmupCount(4)
             .WithMaxIterationCount(20)
             .AsDefault())
         .WithBuildTimeout(TimeSpan.FromMinutes(15))
+        .HideColumns(Column.Runtime)
         .AddDiagnoser(MemoryDiagnoser.Default)
         .WithSummaryStyle(SummaryStyle.Default.WithRatioStyle(RatioStyle.Value));
+
+    // BenchmarkDotNet rejects runtimes after .NET 10. So the job names that one, and this toolchain builds for ours.
+    private static Toolchain MakeToolchain()
+    {
+        string framework = $"net{Environment.Version.ToString(2)}";
+        return new(
+            framework,
+            new CsProjGenerator(framework, null!, null!, null!),
+            new DotNetCliBuilder(framework),
+            new DotNetCliExecutor(null!));
+    }
 }
