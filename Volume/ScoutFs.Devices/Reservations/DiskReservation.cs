@@ -39,8 +39,8 @@ public readonly record struct ReservationResult(ReservationState State, string T
 /// key.</para>
 /// <para>The reservation ends when its holder unregisters, which would let a fenced host that is still running write
 /// again. So a holder that unmounts stays registered under <see cref="LeftKey"/> until another mount takes over the
-/// reservation. A mount that has fenced others leaves <see cref="KeptKey"/>, which keeps the disk reserved after all
-/// nodes have unmounted.</para>
+/// reservation. A mount that has fenced others, or has followed a crashed one that may have, leaves
+/// <see cref="KeptKey"/>, which keeps the disk reserved after all nodes have unmounted.</para>
 /// <para>Commands block for seconds on an unresponsive disk, so never call from a thread that others wait for.
 /// Thread-safe; calls are serialized.</para>
 /// </remarks>
@@ -181,7 +181,12 @@ public sealed partial class DiskReservation : IDisposable
             // Registering would replace the key of other software on this host.
             if (ReadReservation(out var held) is null && !held.IsNone && !held.IsForRegistrants)
                 return Foreign(held);
+            _ = ReadKeys(out var before);
             var answer = RegisterEverywhere([]);
+
+            // A mount of this host has crashed if its key was replaced. Nothing else shows whether it had fenced.
+            _ = ReadKeys(out var after);
+            _hasFenced |= answer.IsHeld && before.Except(after).Any(static key => key is not (LeftKey or KeptKey));
             if (answer.IsHeld && Reserve() is { IsHeld: false } refused)
                 answer = refused;
             if (answer.IsHeld)

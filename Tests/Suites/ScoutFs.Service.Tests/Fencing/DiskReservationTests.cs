@@ -63,6 +63,19 @@ internal sealed class DiskReservationTests
     }
 
     [Test]
+    public void Leave_AfterTheFencerHasCrashedAndMountedAgain_KeepsTheFencedHostOut()
+    {
+        var crashed = Join("a", A);
+        _ = Join("b", B);
+        Assert.That(crashed.Fence(B).IsHeld, Is.True);
+        Assert.That(Join("a", C).Leave().IsHeld, Is.True);
+        Assert.That(_disk.TakesWriteFrom("b"), Is.False);
+
+        Assert.That(Join("a", A).Leave().IsHeld, Is.True);
+        Assert.That(_disk.Keys, Is.Empty);
+    }
+
+    [Test]
     public void Register_DiskForgetsWithoutPower_Works()
     {
         var disk = new ReservableDisk { IsLasting = false };
