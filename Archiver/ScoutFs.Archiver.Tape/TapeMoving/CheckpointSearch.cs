@@ -70,7 +70,7 @@ internal sealed class CheckpointSearch(TapePool pool)
             var chosen = left[isInDoubt && !left.Contains(false)]
                 .OrderBy(one => (!pool.Library.IsLoaded(one), states.GetValueOrDefault(one) != CartridgeState.Open))
                 .Take(Math.Max(1, pool.Library.LocalCount)).ToList();
-            _examined.UnionWith(chosen);
+            _examined.UnionWith([.. chosen]);
             return chosen.ConvertAll(one => (one, (Func<MountedTape, Task>)(tape => ExamineAsync(tape, end))));
         }
     }

@@ -213,7 +213,7 @@ internal sealed class WriteTurn(
         if (!isWhole && digest is not null)
             return;
         var written = good.Skip(snapshot.Root.Count).Select(member => member.Entry).ToList();
-        Done.UnionWith(written);
+        Done.UnionWith([.. written]);
         await Parallel.ForEachAsync(
             written.Where(entry => TapeKeys.IsVersioned(entry.Key)),
             Concurrency.Of(ParallelCount, end),

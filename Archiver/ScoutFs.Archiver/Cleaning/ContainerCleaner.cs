@@ -147,7 +147,7 @@ internal sealed class ContainerCleaner(
         foreach (var members in candidate.Members.Except(candidate.Live).ToList().Chunk(VolumeQueries.BatchInodes))
         {
             var byIno = members.ToLookup(member => member.Ino);
-            var keep = VolumeQueries.Noting((ino, _) => candidate.Live.UnionWith(byIno[ino]));
+            var keep = VolumeQueries.Noting((ino, _) => candidate.Live.UnionWith([.. byIno[ino]]));
             var files = await volume.DescribeEachAsync([.. byIno.Select(one => one.Key)], keep, cancellationToken);
             foreach (var file in files)
             {

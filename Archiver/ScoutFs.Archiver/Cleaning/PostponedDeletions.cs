@@ -129,7 +129,7 @@ internal sealed class PostponedDeletions(IArchiveVolume volume, ArchiveView stor
         }
 
         LinkRecord[] unrecorded = [.. _unread.Values.SelectMany(links => links).Where(IsPending)];
-        _left.UnionWith(await ReplacedDirectories.FindAsync(unrecorded, volume, catalogue, cancellationToken));
+        _left.UnionWith([.. await ReplacedDirectories.FindAsync(unrecorded, volume, catalogue, cancellationToken)]);
         _unread.Clear();
         while ((await ListDeletedAsync(_left, cancellationToken)).FindAll(_postponed.Add) is { Count: > 0 } level)
         {

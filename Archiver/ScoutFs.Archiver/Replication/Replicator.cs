@@ -357,8 +357,8 @@ internal sealed class Replicator(
             .ToHashSet();
         if (applied.Count < deleted.Count)
         {
-            applied.UnionWith(await new ReplicaCleaner(replica, fsid, time).ApplyAsync(
-                [.. deleted.Except(applied)], parts, cancellationToken));
+            applied.UnionWith([.. await new ReplicaCleaner(replica, fsid, time).ApplyAsync(
+                [.. deleted.Except(applied)], parts, cancellationToken)]);
 
             // A part that came back after a power failure, without its tombstone, would be taken for a lost one.
             await replica.FlushAsync(cancellationToken);

@@ -111,7 +111,7 @@ public sealed class OpenMapService
     private void Start(ulong rid, ulong requestId, ulong group)
     {
         var search = new Search(rid, requestId) { Map = { Args = { Group = group } } };
-        search.Waiting.UnionWith(_members);
+        search.Waiting.UnionWith([.. _members]);
         search.Waiting.Remove(rid);
         if (search.Waiting.Count == 0)
         {

@@ -137,8 +137,11 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
     {
         lock (_mutex)
         {
-            _waiting.UnionWith(inos);
-            _released.UnionWith(inos);
+            foreach (ulong ino in inos)
+            {
+                _ = _waiting.Add(ino);
+                _ = _released.Add(ino);
+            }
         }
 
         _ = _ready.Writer.TryWrite(true);

@@ -81,6 +81,18 @@ public static class CSharpRules
            where type.Type.GetLastToken().Text is "TimeProvider" or "FakeTimeProvider"
            select file.At(type, "a clock of its own: use FakeTimeProvider, SimTime or a clock of ScoutFs.Testing.Time");
 
+    /// <summary>The argument of <c>UnionWith</c> is a collection expression or a query, and so no
+    /// <c>HashSet</c>.</summary>
+    /// <remarks>On .NET 11.0.0, a <c>HashSet</c> whose items were all removed throws IndexOutOfRangeException if it is
+    /// joined with another that has much unused capacity.</remarks>
+    public static IEnumerable<Violation> SetUnions(SourceFile file)
+        => from call in file.NodesWith<InvocationExpressionSyntax>("UnionWith", "SymmetricExceptWith")
+           where NameOf(call) is "UnionWith" or "SymmetricExceptWith"
+           let items = call.ArgumentList.Arguments[0].Expression
+           where items is not (CollectionExpressionSyntax or QueryExpressionSyntax)
+               && NameOf(items) is not ("Select" or "SelectMany" or "Where" or "Except" or "OfType")
+           select file.At(call, "UnionWith can throw on .NET 11.0.0 if its argument is a HashSet: pass [.. items]");
+
     /// <summary>Whoever silences the compiler says why: on the pragma's line, or in the attribute.</summary>
     public static IEnumerable<Violation> Suppressions(SourceFile file)
     {
@@ -256,4 +268,12 @@ public static class CSharpRules
             ", ", field.Declaration.Variables.Select(variable => variable.Identifier.Text)),
         _ => member.Kind().ToString(),
     };
+
+    private static string? NameOf(ExpressionSyntax call)
+        => (call as InvocationExpressionSyntax)?.Expression switch
+        {
+            MemberAccessExpressionSyntax method => method.Name.Identifier.Text,
+            MemberBindingExpressionSyntax method => method.Name.Identifier.Text,
+            _ => null,
+        };
 }

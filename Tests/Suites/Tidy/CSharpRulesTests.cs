@@ -42,6 +42,16 @@ public sealed class CSharpRulesTests
     }
 
     [Test]
+    public void SetUnions_Repository_Hold() => Report.None(SourceTree.CSharp.SelectMany(CSharpRules.SetUnions));
+
+    [TestCase("a.UnionWith(b)", 1)]
+    [TestCase("a?.SymmetricExceptWith(b.ToHashSet())", 1)]
+    [TestCase("a.UnionWith([.. b])", 0)]
+    [TestCase("a.UnionWith(b.OfType<int>())", 0)]
+    public void SetUnions_WhoseArgumentMayBeAHashSet_AreFound(string call, int count)
+        => Assert.That(Report.Of(CSharpRules.SetUnions, $"class A {{ int B => {call}; }}"), Has.Count.EqualTo(count));
+
+    [Test]
     public void GuardedWrites_Repository_Hold()
         => Report.None(SourceTree.CSharp.SelectMany(CSharpRules.GuardedWrites));
 

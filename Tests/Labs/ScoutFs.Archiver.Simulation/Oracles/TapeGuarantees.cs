@@ -60,7 +60,7 @@ internal sealed class TapeGuarantees(Site site, TapeRoom room, Guarantees archiv
     public void NoteFlush(SimStore store, IEnumerable<Content> recorded)
     {
         Covered.UnionWith(recorded.Select(content => (store, content)));
-        _held.UnionWith(Covered);
+        _held.UnionWith([.. Covered]);
     }
 
     public void CheckCommand(SimProcess process, SimDrive drive, ScsiTask task, Sense? sense)

@@ -88,7 +88,7 @@ internal static partial class GuideSoak
             ];
             if (section.Length == 0)
                 throw new SoakFailure($"{Path.GetFileName(path)}: the manual has no block for: {line.Value}");
-            used.UnionWith(section);
+            used.UnionWith([.. section]);
             return string.Join('\n', section.SelectMany(ListCalls));
         });
 

@@ -406,7 +406,7 @@ public sealed class ClusterMachine(ClusterOptions options)
             foreach (var member in living)
                 World.Kill(member);
             if (!_options.HasLinux)
-                World.Rebooting.UnionWith(living);
+                World.Rebooting.UnionWith([.. living]);
             await BecomeWholeAsync();
             await Task.Delay(TimeSpan.FromSeconds(40), World.Time);
             World.Rebooting.Clear();

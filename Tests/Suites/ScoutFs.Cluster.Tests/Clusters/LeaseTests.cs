@@ -349,7 +349,7 @@ internal sealed class LeaseTests
 
         public Task InvalidateAsync(ulong[] inos)
         {
-            Invalidated.UnionWith(inos);
+            Invalidated.UnionWith([.. inos]);
             return Task.CompletedTask;
         }
 

@@ -136,7 +136,7 @@ public sealed class AllocatorModelTests
                 return;
             (var error, _root) = await extents.InsertAsync(_root, extent, CancellationToken.None);
             Assert.That(error, Is.EqualTo(FsError.None), $"{extents.Fault}");
-            _free.UnionWith(blocks);
+            _free.UnionWith([.. blocks]);
         }
 
         private async Task TakeAsync(ExtentAllocator extents)

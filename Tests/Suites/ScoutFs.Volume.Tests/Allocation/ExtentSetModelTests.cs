@@ -20,7 +20,7 @@ public sealed class ExtentSetModelTests
             if (!Blocks(extent).Any(blocks.Contains))
             {
                 set.Add(extent);
-                blocks.UnionWith(Blocks(extent));
+                blocks.UnionWith([.. Blocks(extent)]);
             }
 
             var asked = new FreeExtent(prng.NextUInt64(200), 1 + prng.NextUInt64(10));

@@ -43,7 +43,7 @@ internal sealed class ModelTree
         if (inode.Links.Count > 0)
             return;
         _ = _inodes.Remove(inode);
-        _deleted.UnionWith(inode.History);
+        _deleted.UnionWith([.. inode.History]);
     }
 
     /// <summary>Whether an inode that was deleted since the last cleaning ever had this name.</summary>
@@ -63,7 +63,7 @@ internal sealed class ModelTree
             _inodes.Clear();
             _inodes.AddRange(inodes);
             _deleted.Clear();
-            _deleted.UnionWith(deleted);
+            _deleted.UnionWith([.. deleted]);
         };
     }
 }

@@ -98,7 +98,7 @@ internal sealed class NameTree(RepairContext context, RebuildRecords records)
     /// <summary>Saves or loads the result of <see cref="BuildAsync"/>.</summary>
     public ValueTask SaveOrLoadAsync(SavedState state)
     {
-        _detached.UnionWith(state.SaveOrLoadAll(_detached));
+        _detached.UnionWith([.. state.SaveOrLoadAll(_detached)]);
         _lostAndFoundIno = state.SaveOrLoad(_lostAndFoundIno);
         _lostAndFoundName = state.SaveOrLoadAll(_lostAndFoundName);
         return _parents.SaveOrLoadAsync(state);
