@@ -39,8 +39,10 @@ internal sealed class RetiredVolumes(IArchiveVolume volume, ArchiveView store, u
             for (int left = _retired.Count; left > 0 && last.By != fsid; left--)
                 last = _retired.GetValueOrDefault(last.By, last);
             var limit = await expiry.Rules.ExtendAsync(expiry.Limit, number, cancellationToken);
-            bool isDue = own.Time == 0 || (Math.Max(own.Time, last.Time) < limit.Time && last.Seq <= limit.Seq);
+            bool isDue = own.Time == 0 || (Math.Max(own.Time, last.Time) < limit?.Time && last.Seq <= limit?.Seq);
             string? reason = last.By != fsid ? $"{last.By:x16} cleans it"
+                : !isDue && limit is null
+                    ? "a damaged part of its catalogue may have rules that keep files. Restore that part from a backup"
                 : !isDue ? $"its retention period began at {ClockLog.TextOf(last.Time)}"
                 : await FindNeedAsync(number, cancellationToken);
             if (reason is not null)

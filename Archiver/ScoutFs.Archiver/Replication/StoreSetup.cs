@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Deleting;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Ownership;
@@ -122,6 +123,8 @@ internal sealed class StoreSetup(
             : await store.ListAsync(ArchiveKeys.Receipts(number), cancellationToken).AnyAsync(cancellationToken)
                 ? StoreMark.ProofFormat
                 : 2;
+        if (format == StoreMark.CurrentFormat && await MayHavePlacementAsync(volume, cancellationToken))
+            format = StoreMark.PlacementFormat;
         (Mark, IsNewArchive) = (new StoreMark { Format = format, Id = id }, false);
         return true;
     }
@@ -264,6 +267,20 @@ internal sealed class StoreSetup(
     }
 
     // In a set of several, a store with an outdated label would count as unavailable.
+    // In an earlier format, cleaning would ignore the recorded rules.
+    private async Task<bool> MayHavePlacementAsync(IArchiveVolume volume, CancellationToken end)
+    {
+        using var unmarked = new StoreSet(null, [_found[0].Settings], open, time);
+        foreach (ulong number in await unmarked.First.ListVolumesAsync(end))
+        {
+            if (await RuleSet.ListAsync(unmarked.First, number, end) is not { } sets
+                || sets.Exists(set => set.Policy.HasPlacingRules))
+                return true;
+        }
+
+        return (await volume.GetPolicyAsync(isFresh: true, end)).HasPlacingRules;
+    }
+
     private ArchiveStore OpenAlone(StoreSettings settings)
     {
         _sets.Add(new StoreSet(Mark.Id, [settings], open, time));

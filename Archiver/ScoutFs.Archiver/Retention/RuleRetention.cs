@@ -56,8 +56,7 @@ internal sealed class RuleRetention(
         if (Shortened.Count > 0 && policy.Fault is { } fault)
             throw new NodeException(fault);
         _current = policy.Rules.ToDictionary(rule => rule.Name!, rule => rule.KeepDays ?? 0);
-        var (sets, isComplete) = await ListRecordedAsync(fsid, cancellationToken);
-        if (!isComplete)
+        if (await ListRecordedAsync(fsid, cancellationToken) is not { } sets)
         {
             throw new StoreException("Nothing is cleaned. A damaged catalogue part may have rules that keep files. "
                 + "Run \"scoutfs-archiver verify\".");
@@ -117,9 +116,11 @@ internal sealed class RuleRetention(
     public RetentionLimit Extend(RetentionLimit limit) => EarlierOf(limit, LimitOf(_longest));
 
     /// <summary>Moves a limit back for these rules and those in the history of another volume.</summary>
-    public async Task<RetentionLimit> ExtendAsync(RetentionLimit limit, ulong number, CancellationToken end)
+    /// <returns>Null if a damaged part of that history may have rules.</returns>
+    public async Task<RetentionLimit?> ExtendAsync(RetentionLimit limit, ulong number, CancellationToken end)
     {
-        var (sets, _) = await ListRecordedAsync(number, end);
+        if (await ListRecordedAsync(number, end) is not { } sets)
+            return null;
         int days = sets.SelectMany(set => set.Policy.Rules)
             .Select(rule => Shortened.Contains(rule.Name) ? DaysOf(rule.Name, 0) : rule.KeepDays!.Value)
             .Append(_longest).Max();
@@ -192,21 +193,9 @@ internal sealed class RuleRetention(
         return paths;
     }
 
-    // The records of the root directory have the rules of their time.
-    private async Task<(List<RuleSet> Sets, bool IsComplete)> ListRecordedAsync(ulong number, CancellationToken end)
-    {
-        if (!await StoreMark.HasPlacementAsync(store, end))
-            return ([], true);
-        bool isComplete = true;
-        await using var root = await CatalogueSnapshot.TakeAsync(
-            store, number, KeyRanges.Of([InodeState.RootIno]), end);
-        var records = await root.ReadInodesAsync(_ => isComplete = false, end).SelectMany(all => all).ToListAsync(end);
-        var sets = records.Select((record, index) => new RuleSet(
-            record.Xattrs is null ? new() : VolumePolicy.Parse(record.Xattrs),
-            index + 1 < records.Count ? records[index + 1].Seq : ulong.MaxValue));
-        return (Distinct(sets), isComplete);
-    }
-
-    /// <summary>The rules of some time, and a seq from which the volume no longer had them.</summary>
-    private sealed record RuleSet(VolumePolicy Policy, ulong EndSeq);
+    // Null: a damaged part may have further rules.
+    private async Task<List<RuleSet>?> ListRecordedAsync(ulong number, CancellationToken end) =>
+        !await StoreMark.HasPlacementAsync(store, end) ? []
+        : await RuleSet.ListAsync(store, number, end) is { } sets ? Distinct(sets)
+        : null;
 }

@@ -7,6 +7,7 @@ using ScoutFs.Archiver.Simulation.Hosts;
 using ScoutFs.Archiver.Simulation.Models;
 using ScoutFs.Archiver.Simulation.Oracles;
 using ScoutFs.Archiver.Simulation.Scheduling;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Testing.Archive;
 
 namespace ScoutFs.Archiver.Simulation.Workloads;
@@ -123,15 +124,7 @@ internal sealed class RuleHistories(World world, Node node)
 
     public async Task CleanWithDamagedRulesAsync()
     {
-        var raw = Write("raw/take");
-        await RunAsync("run", "--once");
-        Files.Remove("raw/take");
-        string[] earlier = [.. Stores[0].Objects.Keys];
-        await RunAsync("policy", "set", "raw", "--folder", Node.PathOf("raw"), "--keep", "10y");
-        await RunAsync("run", "--once");
-        string[] parts = [.. Stores[0].Objects.Keys.Except(earlier).Where(ManualRecovery.IsPart)];
-        await RunAsync("policy", "remove", "raw");
-        await RunAsync("run", "--once");
+        var (raw, parts) = await KeepByRemovedRuleAsync();
         foreach (string part in parts)
             world.Damage(Stores[0], part, Fault.Unreadable, 0, 20);
         await world.PassAsync(TimeSpan.FromDays(1));
@@ -139,6 +132,39 @@ internal sealed class RuleHistories(World world, Node node)
         Require(clean.Prints("may have rules") && Has(Stores[0], raw), $"a cleaning ignores unknown rules: {clean}");
         _ = await TryAsync("verify");
         await RunAsync("clean");
+    }
+
+    public async Task RecoverMarkAsync()
+    {
+        var (raw, _) = await KeepByRemovedRuleAsync();
+        world.Guarantees.Damage(() => Stores[0].Replace(StoreMark.Key, null));
+        Require((await RunAsync("init")).Prints("It is written again"), "init begins another archive");
+        await CleanDailyAsync(5);
+        Require(Has(Stores[0], raw), "the loss of the mark deletes a version that a rule keeps");
+    }
+
+    public async Task RetireWithDamagedRulesAsync()
+    {
+        var (raw, _) = await KeepByRemovedRuleAsync();
+        await CleanDailyAsync(1);
+        string[] parts = [.. Stores[0].Objects.Keys.Where(ManualRecovery.IsPart)];
+        var state = Checkpoint.Take(world, Volume);
+        _node = _node with { Volume = world.Site.AddVolume().Id };
+        _ = await _node.Rebuild(state, isLatest: true).RequireAsync(world);
+        _ = world.Guarantees.Destroyed.Add(0);
+        world.Guarantees.Retire(0, isImmediate: false);
+        await RunAsync("run", "--once");
+        await RunAsync("retire", state.Number);
+        foreach (string part in parts)
+            world.Damage(Stores[0], part, Fault.Unreadable, 0, 20);
+        for (int day = 0; day < 5; day++)
+        {
+            await world.PassAsync(TimeSpan.FromDays(1));
+            _ = await TryAsync("clean");
+        }
+
+        Require(Has(Stores[0], raw), "a retired volume expires although its rules are unknown");
+        Require((await TryAsync("clean")).Prints("may have rules"), "clean does not say why the volume stays");
     }
 
     public async Task ExcludeUntaggedAsync(bool isIncremental)
@@ -358,6 +384,21 @@ internal sealed class RuleHistories(World world, Node node)
     {
         Files.Write(path, Applications.LargeBytes);
         return Volume.Find(path)!.Content!;
+    }
+
+    // Returns a deleted version that only the recorded rule keeps, and the parts that have that rule.
+    private async Task<(Content Version, string[] Parts)> KeepByRemovedRuleAsync()
+    {
+        var raw = Write("raw/take");
+        await RunAsync("run", "--once");
+        Files.Remove("raw/take");
+        string[] earlier = [.. Stores[0].Objects.Keys];
+        await RunAsync("policy", "set", "raw", "--folder", Node.PathOf("raw"), "--keep", "10y");
+        await RunAsync("run", "--once");
+        string[] parts = [.. Stores[0].Objects.Keys.Except(earlier).Where(ManualRecovery.IsPart)];
+        await RunAsync("policy", "remove", "raw");
+        await RunAsync("run", "--once");
+        return (raw, parts);
     }
 
     // A crash leaves the record of the copy, but not the file's tag.
