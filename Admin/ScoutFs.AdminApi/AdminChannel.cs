@@ -103,7 +103,12 @@ internal sealed class AdminChannel : IDisposable
     {
         if (cancellationToken.IsCancellationRequested)
             return new OperationCanceledException(exception.Message, exception, cancellationToken);
-        string message = exception.StatusCode switch
+
+        // A node that exits closes the connection under the streams that are still open.
+        var code = exception.Status.DebugException is HttpProtocolException { ErrorCode: 0 }
+            ? StatusCode.Unavailable
+            : exception.StatusCode;
+        string message = code switch
         {
             StatusCode.Unavailable when exception.Status.DebugException?.GetBaseException()
                 is UnauthorizedAccessException refusal => refusal.Message,
@@ -118,7 +123,7 @@ internal sealed class AdminChannel : IDisposable
         };
         _ = int.TryParse(
             exception.Trailers.GetValue(ErrnoTrailer), NumberStyles.None, CultureInfo.InvariantCulture, out int errno);
-        return new NodeAdminException(exception.StatusCode, message, exception) { Errno = errno };
+        return new NodeAdminException(code, message, exception) { Errno = errno };
     }
 
     /// <inheritdoc/>

@@ -2,6 +2,7 @@ using System;
 using System.Buffers;
 using System.Collections.Generic;
 using System.IO;
+using System.Linq;
 using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
@@ -171,6 +172,41 @@ public sealed class ArchiveStub : VolumeArchive.VolumeArchiveClient
         if (isTaken)
             _ = await IsTakenAsync(call.RequestStream.CompleteAsync());
         return done + (await TranslateAsync(call.ResponseAsync, cancellationToken)).Bytes;
+    }
+
+    /// <summary>Creates an inode that gets its names only when it is complete.</summary>
+    /// <param name="inode">The inode and its first name.</param>
+    /// <param name="links">Its further names.</param>
+    /// <param name="complete">Completes the inode with this number. If it throws, the node deletes the inode.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public async Task<CreateInodeReply> CreateInodeAtomicallyAsync(
+        CreateInodeRequest inode,
+        IEnumerable<LinkInodeRequest> links,
+        Func<ulong, Task> complete,
+        CancellationToken cancellationToken)
+    {
+        const int PieceLinks = 1000;
+        var pieces = links.Chunk(PieceLinks).Select(some => new AtomicInodePiece { Links = { some } }).ToList();
+        using var call = CreateInodeAtomically(new CallOptions(cancellationToken: cancellationToken));
+        await SendAsync(new AtomicInodePiece { Inode = inode });
+        _ = await ReceiveAsync();
+        var reply = call.ResponseStream.Current;
+        if (reply.IsNew)
+        {
+            await complete(reply.Ino);
+            foreach (var piece in pieces.Append(new AtomicInodePiece { IsComplete = true }))
+                await SendAsync(piece);
+        }
+
+        _ = await IsTakenAsync(call.RequestStream.CompleteAsync());
+        while (await ReceiveAsync())
+            reply = call.ResponseStream.Current;
+        return reply;
+
+        Task SendAsync(AtomicInodePiece piece) => IsTakenAsync(call.RequestStream.WriteAsync(piece, cancellationToken));
+
+        ValueTask<bool> ReceiveAsync() =>
+            TranslateAsync(call.ResponseStream.MoveNext(cancellationToken), cancellationToken);
     }
 
     // Whole blocks that extend past the end of the stream, so that a short file is sent as one chunk.

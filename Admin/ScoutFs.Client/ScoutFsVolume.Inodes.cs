@@ -29,16 +29,7 @@ public sealed partial class ScoutFsVolume
     {
         ArgumentNullException.ThrowIfNull(name);
         var reply = await Stub.CallAsync(
-            Stub.CreateInodeAsync,
-            new CreateInodeRequest
-            {
-                DirectoryIno = directoryIno,
-                Name = Stub.ToName(name),
-                Mode = mode,
-                Target = Stub.ToName(target ?? ""),
-                Device = device,
-            },
-            cancellationToken);
+            Stub.CreateInodeAsync, ToRequest(new(directoryIno, name), mode, target, device), cancellationToken);
         return (reply.Ino, reply.IsNew);
     }
 
@@ -97,4 +88,13 @@ public sealed partial class ScoutFsVolume
             Stub.ReadSpecialFileAsync, new FileRequest { Ino = ino }, cancellationToken);
         return (file.Target.IsEmpty ? null : ArchiveStub.ToText(file.Target), file.Device);
     }
+
+    internal CreateInodeRequest ToRequest(FileName name, uint mode, string? target, ulong device) => new()
+    {
+        DirectoryIno = name.DirectoryIno,
+        Name = Stub.ToName(name.Name),
+        Mode = mode,
+        Target = Stub.ToName(target ?? ""),
+        Device = device,
+    };
 }

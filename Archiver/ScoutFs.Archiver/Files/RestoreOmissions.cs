@@ -38,24 +38,19 @@ internal sealed class RestoreOmissions(CatalogueScan catalogue, NameRules rules)
         }
     }
 
-    /// <summary>The directories of a tree that had entries of which it has no record. The size of a directory is the
-    /// total length of its names.</summary>
-    public async Task<List<string>> ListIncompleteAsync(InodeRecord top, CatalogueTree tree, CancellationToken end)
+    /// <summary>The restored directories, top first, that had entries of which their tree has no record. The size of a
+    /// directory is the total length of its names.</summary>
+    public async Task<List<string>> ListIncompleteAsync(
+        IReadOnlyList<InodeRecord> directories, CatalogueTree tree, CancellationToken end)
     {
-        var directories = new List<InodeRecord> { top };
         var lengths = new Dictionary<ulong, ulong>();
-        await foreach (var record in tree.ReadAsync(end))
+        await foreach (var link in tree.ReadAsync(end).SelectMany(record => record.Links))
         {
-            if (record.ToState().IsDirectory)
-                directories.Add(record);
-            foreach (var link in record.Links)
-            {
-                int length = NameText.TryEncode(RecordText.Decode(link.Name), out byte[] name) ? name.Length : 0;
-                lengths[link.Directory] = lengths.GetValueOrDefault(link.Directory) + (ulong)length;
-            }
+            int length = NameText.TryEncode(RecordText.Decode(link.Name), out byte[] name) ? name.Length : 0;
+            lengths[link.Directory] = lengths.GetValueOrDefault(link.Directory) + (ulong)length;
         }
 
         return [.. directories.Where(one => one.Size > lengths.GetValueOrDefault(one.Ino))
-            .Select(one => one.Ino == top.Ino ? "" : tree.PathOf(one.Links[0], rules))];
+            .Select(one => one.Ino == directories[0].Ino ? "" : tree.PathOf(one.Links[0], rules))];
     }
 }

@@ -9,14 +9,16 @@ using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Rebuilding;
 using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Client;
 using static ScoutFs.AdminApi.ModeBits;
 
 namespace ScoutFs.Archiver.Files;
 
 /// <summary>Creates a file or a tree from the catalogue, or what a tree lacks, with its data still offline.</summary>
-/// <remarks>Nothing that exists is changed. A new directory admits only root until its tree is complete.</remarks>
+/// <remarks>Nothing that exists is changed. A new file has no name until it is complete, and a new directory admits
+/// only root until its tree is.</remarks>
 /// <param name="volume">The volume.</param>
-/// <param name="restorer">Gives each new inode its attributes.</param>
+/// <param name="restorer">Creates the inodes.</param>
 /// <param name="now">The atime of restored files, in seconds since 1970: they are not to be released first.</param>
 /// <param name="fail">Receives the path and reason of each entry below the top that fails, from any thread.</param>
 internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer, long now, Action<string, string> fail)
@@ -24,7 +26,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     private const string Exists = "It exists, and is not overwritten.";
     private const int ParallelCount = 16;
 
-    private readonly CaseTwins _twins = new(volume);
+    private readonly CaseTwins _twins = new(volume, restorer);
     private readonly List<ulong> _marked = [];
 
     // Something failed that the same command may complete later.
@@ -48,6 +50,9 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     /// <summary>The directories that have had the <see cref="RestoreMarker"/>.</summary>
     public IReadOnlyList<ulong> Marked => _marked;
 
+    /// <summary>The records of the directories that the last tree was created from or filled with.</summary>
+    public IReadOnlyList<InodeRecord> Directories { get; private set; } = [];
+
     /// <summary>Receives each inode that is restored, from any thread.</summary>
     public Action<NamedFile, InodeRecord> Created { get; init; } = (_, _) => { };
 
@@ -63,18 +68,18 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     /// <summary>Restores anything but a directory.</summary>
     /// <returns>The new inode.</returns>
     /// <exception cref="VolumeCallException">The name exists, or the volume refused a step.</exception>
-    public async Task<ulong> RestoreFileAsync(InodeRecord record, IReadOnlyList<Place> places)
+    public async Task<ulong> RestoreFileAsync(InodeRecord record, IReadOnlyList<Place> places, CancellationToken end)
     {
         if (WhyNotRestore(record) is { } reason)
             throw new VolumeCallException(VolumeFault.Gone, reason);
         if (Copies is not null && record.Copy is { } copy
-            && await Copies.IsThereAsync(copy, CancellationToken.None) is not true and var isThere)
+            && await Copies.IsThereAsync(copy, end) is not true and var isThere)
         {
             throw new VolumeCallException(
                 VolumeFault.Gone, isThere is null ? CopySearch.Unavailable : "No store has the data of this version.");
         }
 
-        ulong ino = IsDry ? 0 : await MakeFileAsync(User?.Strip(record) ?? record, places);
+        ulong ino = IsDry ? 0 : await MakeFileAsync(Adapt(record), places, end);
         if (record.Copy?.FindWarning() is { } warning)
             Report($"{places[0].Path}: {warning}");
         Created(new NamedFile(places[0].Path, ino, IsOperand: false), record);
@@ -114,7 +119,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
                 await _twins.PlaceAsync(
                     parent.Record.Ino,
                     parent.Ino,
-                    record => WhyNotRestore(record) is null,
+                    record => WhyNotRestore(record) is null ? Adapt(record) : null,
                     (link, notice) => Report($"{parent.PlaceOf(link, local).Path}: {notice}"),
                     cancellationToken);
             }
@@ -131,10 +136,11 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
             }
         }
 
+        Directories = made.ConvertAll(directory => directory.Record);
         var directories = made.ToDictionary(directory => directory.Record.Ino);
         await ReturnNamesAsync(tree, names, directories, cancellationToken);
         await Parallel.ForEachAsync(
-            tree.ReadAsync(cancellationToken), Concurrency.Of(ParallelCount, cancellationToken), async (record, _) =>
+            tree.ReadAsync(cancellationToken), Concurrency.Of(ParallelCount, cancellationToken), async (record, end) =>
         {
             // An inode that has lost its name to a later one was replaced, as by an editor that saves by renaming.
             var links = record.Links
@@ -143,7 +149,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
             links.ForEach(link => Selected(tree.PathOf(link, local)));
             var places = links.ConvertAll(link => directories[link.Directory].PlaceOf(link, local));
             if (places.Count > 0 && !record.ToState().IsDirectory)
-                await TryAsync(places[0].Path, () => FillAsync(record, places));
+                await TryAsync(places[0].Path, () => FillAsync(record, places, end));
         });
         foreach (var (record, ino, path) in Enumerable.Reverse(made).Where(one => one.Entries is null))
         {
@@ -169,56 +175,30 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         }
     }
 
-    // Not cancelable, so that an interrupted command leaves no half-made file.
-    private async Task<ulong> MakeFileAsync(InodeRecord record, IReadOnlyList<Place> places)
+    private InodeRecord Adapt(InodeRecord record) =>
+        (User?.Strip(record) ?? record) with { Atime = new RecordTime(now, 0) };
+
+    // The recall that follows reports a damaged copy.
+    private async Task<ulong> MakeFileAsync(InodeRecord record, IReadOnlyList<Place> places, CancellationToken end)
     {
-        // Each name needs the marker, because the user may delete only some of them.
-        var marked = places.Any(place => place.IsBesideOthers) ? places : [];
-        foreach (var (directory, name, _) in marked)
+        var made = await CreateAsync(record, places, end);
+        if (!made.IsNew)
         {
-            await volume.SetXattrAsync(
-                directory, UnfinishedFile.XattrOf(name), UnfinishedFile.Of(record).ToBytes(), CancellationToken.None);
+            var (progress, _) = await restorer.ResumeAsync(made.Ino, record, NamesOf(places), end);
+            if (progress == RestoreProgress.Foreign)
+                throw new VolumeCallException(VolumeFault.Changed, Exists);
+            if (progress == RestoreProgress.Touched)
+                Report($"{places[0].Path}: {InodeRestorer.TouchedWarning}");
         }
 
-        (ulong Ino, bool IsNew) made;
-        try
-        {
-            made = await CreateAsync(record, places[0]);
-        }
-        catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
-        {
-            await UnmarkAsync(marked.Where(place => place.Unfinished is null));
-            throw;
-        }
-
-        await CompleteAsync(made.Ino, made.IsNew, record, places);
-        await UnmarkAsync(marked);
+        await UnmarkAsync(places);
         return made.Ino;
     }
 
     private async Task UnmarkAsync(IEnumerable<Place> places)
     {
-        foreach (var (directory, name, _) in places)
+        foreach (var (directory, name, _) in places.Where(place => place.Unfinished is not null))
             await volume.RemoveXattrAsync(directory, UnfinishedFile.XattrOf(name), CancellationToken.None);
-    }
-
-    private async Task CompleteAsync(ulong ino, bool isNew, InodeRecord record, IReadOnlyList<Place> places)
-    {
-        var progress = isNew
-            ? RestoreProgress.Created
-            : await restorer.ResumeAsync(ino, record, CancellationToken.None);
-        if (progress == RestoreProgress.Foreign)
-            throw new VolumeCallException(VolumeFault.Changed, Exists);
-        if (progress == RestoreProgress.Touched)
-            Report($"{places[0].Path}: {InodeRestorer.TouchedWarning}");
-        if (progress is RestoreProgress.Done or RestoreProgress.Touched)
-            return;
-        foreach (var place in places.Skip(1))
-            await volume.LinkAsync(ino, place.Directory, place.Name, CancellationToken.None);
-
-        // The recall that follows reports a damaged copy.
-        var used = record with { Atime = new RecordTime(now, 0) };
-        _ = await restorer.CompleteAsync(ino, used, progress == RestoreProgress.Sized, CancellationToken.None);
     }
 
     private string? WhyNotRestore(InodeRecord record) =>
@@ -227,7 +207,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
             ? "It is a device node, which only an administrator can restore."
         : null;
 
-    private async Task FillAsync(InodeRecord record, List<Place> places)
+    private async Task FillAsync(InodeRecord record, List<Place> places, CancellationToken end)
     {
         bool isHalfMade = false;
         await FindResumedLinksAsync(places);
@@ -247,7 +227,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
                     Report($"{place.Path}: {warning}");
             }
 
-            await UnmarkAsync(IsDry || place.Unfinished is null ? [] : [place]);
+            await UnmarkAsync(IsDry ? [] : [place]);
             Kept(new NamedFile(place.Path, place.Existing, IsOperand: false), record.Size, FileResult.Unchanged);
         }
 
@@ -264,7 +244,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
             return;
         }
 
-        _ = await RestoreFileAsync(record, missing);
+        _ = await RestoreFileAsync(record, missing, end);
         if (places.Find(place => place.Existing != 0).Path is { } other)
             Report($"{first.Path}: It was a hard link to {other}, and is now a separate file.");
     }
@@ -406,7 +386,9 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         // The record may itself be of a partial tree.
         var xattrs = record.Xattrs?.Where(xattr => xattr.Key != RestoreMarker.Xattr).ToDictionary();
         record = User?.Strip(record) ?? record with { Xattrs = xattrs };
-        ulong ino = IsDry || place.Existing != 0 ? place.Existing : (await CreateAsync(record, place)).Ino;
+        ulong ino = IsDry || place.Existing != 0
+            ? place.Existing
+            : (await CreateAsync(record, [place], CancellationToken.None)).Ino;
         if (marker is not null && !IsDry)
         {
             await volume.SetXattrAsync(ino, RestoreMarker.Xattr, marker.ToBytes(), CancellationToken.None);
@@ -416,13 +398,16 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         return new Made(record, ino, place.Path) { IsResumed = place.IsResumed };
     }
 
-    private async Task<(ulong Ino, bool IsNew)> CreateAsync(InodeRecord record, Place place)
+    private async Task<MadeInode> CreateAsync(InodeRecord record, IReadOnlyList<Place> places, CancellationToken end)
     {
-        var made = await _twins.CreateAsync(place.Directory, place.Name, record, CancellationToken.None);
-        return made.IsNew || IsResuming || place.IsResumed
+        var made = await _twins.CreateAsync(record, NamesOf(places), end);
+        return made.IsNew || IsResuming || places[0].IsResumed
             ? made
             : throw new VolumeCallException(VolumeFault.Refused, Exists);
     }
+
+    private static FileName[] NamesOf(IEnumerable<Place> places) =>
+        [.. places.Select(place => new FileName(place.Directory, place.Name))];
 
     private async Task TryAsync(string path, Func<Task> step)
     {
@@ -453,7 +438,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         /// <summary>Its directory is not from this restore.</summary>
         public bool IsBesideOthers { get; init; }
 
-        /// <summary>What an interrupted restore has begun under this name.</summary>
+        /// <summary>What an interrupted restore of an earlier release has begun under this name.</summary>
         public UnfinishedFile? Unfinished { get; init; }
 
         /// <summary>An interrupted restore has made its directory, and so whatever has the name.</summary>

@@ -11,9 +11,9 @@ using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Files;
 
-/// <summary>The xattr of a directory for an entry that <c>restore</c> has begun and not finished.</summary>
-/// <remarks>It is set before the file is created, so no half-made file passes for a complete one. Directories that a
-/// restore creates have a <see cref="RestoreMarker"/> instead.</remarks>
+/// <summary>Recognizes the half-made files that an interrupted <c>restore</c> left before release 1.3.7.</summary>
+/// <remarks>From 1.3.4 on, it set this marker as an xattr of the directory before it created a file there. Directories
+/// that a restore creates have a <see cref="RestoreMarker"/> instead.</remarks>
 /// <param name="Version">The ID of the version that is being restored.</param>
 /// <param name="Mtime">Its mtime in seconds, which the file gets together with its owner and mode.</param>
 /// <param name="IsRetained">It is retained, which the file becomes last.</param>
@@ -102,10 +102,6 @@ internal sealed record UnfinishedFile(string Version, long Mtime, bool IsRetaine
                 $"This version is from an interrupted restore. Restore the file by its path with --version {Version}.");
         }
     }
-
-    /// <summary>Value of the xattr.</summary>
-    public byte[] ToBytes() =>
-        Encoding.UTF8.GetBytes(FormattableString.Invariant($"{Version} {Mtime} {(IsRetained ? 1 : 0)} {Crtime}"));
 
     // The first releases set no marker. An empty file then does not show where it came from.
     private static bool MayBeLeftOf(InodeRecord? record, InodeState inode) =>

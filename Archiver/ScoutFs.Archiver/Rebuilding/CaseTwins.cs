@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Client;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Rebuilding;
@@ -21,11 +22,12 @@ namespace ScoutFs.Archiver.Rebuilding;
 /// <para>Not thread-safe, except that <see cref="CreateAsync"/> may be called concurrently.</para>
 /// </remarks>
 /// <param name="volume">The volume that gets the entries.</param>
-internal sealed class CaseTwins(IArchiveVolume volume)
+/// <param name="restorer">Creates their inodes.</param>
+internal sealed class CaseTwins(IArchiveVolume volume, InodeRestorer restorer)
 {
     // By inode number in the catalogue.
     private readonly Dictionary<ulong, List<Twin>> _ofDirectories = [];
-    private readonly Dictionary<ulong, (ulong Ino, bool IsNew)> _placed = [];
+    private readonly Dictionary<ulong, MadeInode> _placed = [];
 
     /// <summary>Finds the twins, and revokes the names of those that were replaced.</summary>
     /// <param name="names">Has made both of its passes.</param>
@@ -49,7 +51,7 @@ internal sealed class CaseTwins(IArchiveVolume volume)
                     continue;
                 excess[link.Directory] += LengthOf(link);
                 if (names.HasTwin(link))
-                    twins.Add(new Twin(record with { Xattrs = null }, link));
+                    twins.Add(new Twin(record, link));
             }
         }
 
@@ -62,18 +64,20 @@ internal sealed class CaseTwins(IArchiveVolume volume)
     /// <summary>Creates the twins of a directory, before anything else is created in it.</summary>
     /// <param name="directory">Its number in the catalogue.</param>
     /// <param name="made">Its number on the volume.</param>
-    /// <param name="isWanted">Whether <see cref="CreateAsync"/> is going to be called for a record.</param>
+    /// <param name="select">Returns what <see cref="CreateAsync"/> is going to get for a record; null: nothing.</param>
     /// <param name="report">Receives a message about an entry.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public async Task PlaceAsync(
         ulong directory,
         ulong made,
-        Func<InodeRecord, bool> isWanted,
+        Func<InodeRecord, InodeRecord?> select,
         Action<LinkRecord, string> report,
         CancellationToken cancellationToken)
     {
-        foreach (var twin in _ofDirectories.GetValueOrDefault(directory, []).Where(twin => isWanted(twin.Record)))
+        foreach (var twin in _ofDirectories.GetValueOrDefault(directory, []))
         {
+            if (select(twin.Record) is not { } record)
+                continue;
             if (twin.Notice is { } notice)
                 report(twin.Link, notice);
             if (twin.IsReplaced)
@@ -82,18 +86,23 @@ internal sealed class CaseTwins(IArchiveVolume volume)
             // After a failure the caller tries again when it gets to this inode, and reports it then.
             _ = await Attempt.CatchAsync(
                 async () =>
-                    _placed[twin.Record.Ino] = await CreateAsync(made, twin.Name, twin.Record, cancellationToken),
+                {
+                    if (_placed.TryGetValue(record.Ino, out var placed))
+                        await volume.LinkAsync(placed.Ino, made, twin.Name, cancellationToken);
+                    else
+                        _placed[record.Ino] = await CreateAsync(record, [new(made, twin.Name)], cancellationToken);
+                },
                 VolumeCallException.IsOfInode);
         }
     }
 
-    /// <summary>As <see cref="IArchiveVolume.CreateAsync"/>, but uses the inode of a twin that was placed.</summary>
-    public async Task<(ulong Ino, bool IsNew)> CreateAsync(
-        ulong directory, string name, InodeRecord record, CancellationToken cancellationToken)
+    /// <summary>As <see cref="InodeRestorer.CreateAsync"/>, but uses the inode of a twin that was placed.</summary>
+    public async Task<MadeInode> CreateAsync(
+        InodeRecord record, IReadOnlyList<FileName> names, CancellationToken cancellationToken)
     {
         if (!_placed.TryGetValue(record.Ino, out var placed))
-            return await volume.CreateAsync(directory, name, record, cancellationToken);
-        if (!record.ToState().IsDirectory)
+            return await restorer.CreateAsync(record, names, cancellationToken);
+        foreach (var (directory, name) in placed.IsNew && names.Count > 1 ? names : [])
             await volume.LinkAsync(placed.Ino, directory, name, cancellationToken);
         return placed;
     }

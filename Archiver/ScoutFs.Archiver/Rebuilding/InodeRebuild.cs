@@ -7,19 +7,17 @@ using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Client;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Rebuilding;
 
 /// <summary>Re-creates single inodes of a lost volume, and reports their faults. Thread-safe.</summary>
 internal sealed class InodeRebuild(
-    IArchiveVolume volume, ContentsArchive contents, RebuildTree tree, RebuildResult result, Action<string> report)
+    InodeRestorer restorer, ContentsArchive contents, RebuildTree tree, RebuildResult result, Action<string> report)
 {
-    private readonly InodeRestorer _restorer = new(volume, contents);
     private readonly CopyPresence _presence = new(contents);
     private volatile bool _isRepeatable;
-
-    // Interlocked.
 
     /// <summary>Something failed that another run may complete.</summary>
     public bool IsRepeatable => _isRepeatable;
@@ -52,9 +50,13 @@ internal sealed class InodeRebuild(
     {
         // Skip the names that other inodes have taken, and keep the rest.
         var held = record.Links.Where(link => tree.Names.Holds(record, link)).ToList();
-        var (directory, name) = await tree.FindPlaceAsync(record, held.FirstOrDefault(), cancellationToken);
-        var (ino, isNew) = await tree.Twins.CreateAsync(directory, name, record, cancellationToken);
-        var progress = isNew ? RestoreProgress.Created : await _restorer.ResumeAsync(ino, record, cancellationToken);
+        var names = new List<FileName>();
+        foreach (var link in held.DefaultIfEmpty())
+            names.Add(await tree.FindPlaceAsync(record, link, cancellationToken));
+        var made = await tree.Twins.CreateAsync(record, names, cancellationToken);
+        var (progress, damage) = made.IsNew
+            ? (RestoreProgress.Created, made.Damage)
+            : await restorer.ResumeAsync(made.Ino, record, names, cancellationToken);
         if (progress == RestoreProgress.Foreign)
             throw new VolumeCallException(VolumeFault.Changed, "Another file has this name, and stays as it is.");
         if (record.Copy is null && record.Size > 0 && record.ToState().IsFile)
@@ -84,14 +86,7 @@ internal sealed class InodeRebuild(
             return;
         }
 
-        foreach (var link in held.Skip(1))
-        {
-            var (otherDirectory, otherName) = await tree.FindPlaceAsync(record, link, cancellationToken);
-            await volume.LinkAsync(ino, otherDirectory, otherName, cancellationToken);
-        }
-
-        bool hasSize = progress == RestoreProgress.Sized;
-        if (await _restorer.CompleteAsync(ino, record, hasSize, cancellationToken) is { } damage && !isMissing)
+        if (damage is not null && !isMissing)
         {
             result.Fail();
             report($"{Path()} cannot be read until its map is restored from a backup: {damage}");
@@ -116,7 +111,7 @@ internal sealed class InodeRebuild(
 
         try
         {
-            _ = await _restorer.CompleteAsync(made!.Value, directory, hasSize: false, cancellationToken);
+            _ = await restorer.CompleteAsync(made!.Value, directory, hasSize: false, cancellationToken);
         }
         catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
         {

@@ -8,12 +8,14 @@ using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Client;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Rebuilding;
 
-/// <summary>Gives an inode from <see cref="IArchiveVolume.CreateAsync"/> everything that its record has. File data
-/// stays offline. Thread-safe.</summary>
+/// <summary>Creates an inode with everything that its record has. File data stays offline. Thread-safe.</summary>
+/// <remarks>Only a directory has a name before it is complete. Releases before 1.3.7 also left half-made files, which
+/// <see cref="ResumeAsync"/> completes.</remarks>
 /// <param name="volume">The volume.</param>
 /// <param name="contents">The archive that has the record's copy.</param>
 internal sealed class InodeRestorer(IArchiveVolume volume, ContentsArchive contents)
@@ -34,9 +36,26 @@ internal sealed class InodeRestorer(IArchiveVolume volume, ContentsArchive conte
     /// <summary>Files only borrow the copies of their records: see <see cref="FileTag.IsBorrowed"/>.</summary>
     public bool IsBorrowing { get; init; }
 
+    /// <summary>Creates an inode under its names, unless the first is in use. A directory is blank until
+    /// <see cref="CompleteAsync"/>; anything else is complete.</summary>
+    /// <exception cref="VolumeCallException">The volume refused a step.</exception>
+    public async Task<MadeInode> CreateAsync(
+        InodeRecord record, IReadOnlyList<FileName> names, CancellationToken cancellationToken)
+    {
+        string? damage = null;
+        var (ino, isNew) = record.ToState().IsDirectory
+            ? await volume.CreateAsync(names[0].DirectoryIno, names[0].Name, record, cancellationToken)
+            : await volume.CreateAtomicallyAsync(
+                names,
+                record,
+                async unnamed => damage = await CompleteAsync(unnamed, record, hasSize: false, cancellationToken),
+                cancellationToken);
+        return new MadeInode(ino, isNew, damage);
+    }
+
     /// <summary>Completes an inode. It may be repeated until a file has its tag, which only retention follows.
     /// </summary>
-    /// <remarks>Add hard links before, and complete a directory after its entries, which change its mtime.</remarks>
+    /// <remarks>Complete a directory after its entries, which change its mtime.</remarks>
     /// <param name="ino">The new inode.</param>
     /// <param name="record">What it is to become.</param>
     /// <param name="hasSize">An interrupted call has already given the file its size and data_version.</param>
@@ -90,17 +109,32 @@ internal sealed class InodeRestorer(IArchiveVolume volume, ContentsArchive conte
         }
     }
 
-    /// <summary>Finds out how far an interrupted run got with an inode, and sets the retention of a finished one.
-    /// </summary>
+    /// <summary>Gives the file that <see cref="CreateAsync"/> found under the first name what it lacks, unless it has
+    /// other data.</summary>
     /// <remarks>A tag proves nothing here, because a running archiver also tags unfinished files.</remarks>
-    public async Task<RestoreProgress> ResumeAsync(ulong ino, InodeRecord record, CancellationToken cancellationToken)
+    /// <returns>How far an interrupted run had got, and the result of <see cref="CompleteAsync"/>.</returns>
+    public async Task<(RestoreProgress Progress, string? Damage)> ResumeAsync(
+        ulong ino, InodeRecord record, IReadOnlyList<FileName> names, CancellationToken cancellationToken)
     {
         if (await volume.DescribeAsync([ino], cancellationToken) is not [var found])
             throw new VolumeCallException(VolumeFault.Gone, "It was deleted meanwhile.");
         var progress = ProgressOf(found, record);
-        if (progress is RestoreProgress.Done or RestoreProgress.Touched && record.IsRetained && !found.Inode.IsRetained)
+        if (progress == RestoreProgress.Foreign)
+            return (progress, null);
+        bool isComplete = progress is RestoreProgress.Done or RestoreProgress.Touched;
+
+        // A crash of the node can come between the links of a complete file. Users may have taken its names since.
+        foreach (var (directory, name) in names.Count > 1 ? names : [])
+        {
+            if (!isComplete || await volume.FindEntryAsync(directory, name, cancellationToken) == 0)
+                await volume.LinkAsync(ino, directory, name, cancellationToken);
+        }
+
+        if (!isComplete)
+            return (progress, await CompleteAsync(ino, record, progress == RestoreProgress.Sized, cancellationToken));
+        if (record.IsRetained && !found.Inode.IsRetained)
             await volume.RetainAsync(ino, cancellationToken);
-        return progress;
+        return (progress, null);
     }
 
     // A directory that existed, as the root does, has ACLs of its own. They would grant access that the record does

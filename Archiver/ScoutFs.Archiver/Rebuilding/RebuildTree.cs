@@ -8,6 +8,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Client;
 
 namespace ScoutFs.Archiver.Rebuilding;
 
@@ -16,7 +17,8 @@ namespace ScoutFs.Archiver.Rebuilding;
 /// <remarks>A place depends only on the catalogue, so every run and every node chooses the same. An inode whose parent
 /// is not in the catalogue, or whose name another inode has taken, is placed in "lost+found" under its inode number.
 /// If the lost volume had that name, whose permissions may be wide, the directory gets a number appended.</remarks>
-internal sealed class RebuildTree(IArchiveVolume volume, RebuildResult result, Action<string> report) : IDisposable
+internal sealed class RebuildTree(
+    IArchiveVolume volume, InodeRestorer restorer, RebuildResult result, Action<string> report) : IDisposable
 {
     /// <summary>The directory of inodes without a place.</summary>
     public const string Lost = "lost+found";
@@ -43,7 +45,7 @@ internal sealed class RebuildTree(IArchiveVolume volume, RebuildResult result, A
     public NameConflictResolver Names { get; } = new();
 
     /// <summary>Creates the inodes.</summary>
-    public CaseTwins Twins { get; } = new(volume);
+    public CaseTwins Twins { get; } = new(volume, restorer);
 
     /// <summary>Reads the state of all inodes, in up to three passes.</summary>
     /// <param name="states">One record of each inode, ascending.</param>
@@ -103,9 +105,9 @@ internal sealed class RebuildTree(IArchiveVolume volume, RebuildResult result, A
         {
             var (parent, name) = next.Links is [var link, ..] && Names.Holds(next, link)
                 && FindMade(link.Directory) is { } above
-                    ? (above, RecordText.Decode(link.Name))
+                    ? new FileName(above, RecordText.Decode(link.Name))
                     : await FindLostPlaceAsync(next, cancellationToken);
-            var (made, isNew) = await CreateDirectoryAsync(parent, name, next, cancellationToken);
+            var (made, isNew, _) = await CreateDirectoryAsync(parent, name, next, cancellationToken);
             Directories.SetMade(next.Ino, made);
             await PlaceTwinsInAsync(next.Ino, made, cancellationToken);
             if (isNew)
@@ -120,10 +122,10 @@ internal sealed class RebuildTree(IArchiveVolume volume, RebuildResult result, A
     }
 
     /// <summary>The new directory and the name for a link that an inode holds.</summary>
-    public async Task<(ulong Directory, string Name)> FindPlaceAsync(
+    public async Task<FileName> FindPlaceAsync(
         InodeRecord record, LinkRecord? link, CancellationToken cancellationToken) =>
         link is not null && await MakeDirectoryAsync(link.Directory, cancellationToken) is { } directory
-            ? (directory, RecordText.Decode(link.Name))
+            ? new(directory, RecordText.Decode(link.Name))
             : await FindLostPlaceAsync(record, cancellationToken);
 
     /// <summary>The path of a link on the lost volume.</summary>
@@ -175,16 +177,16 @@ internal sealed class RebuildTree(IArchiveVolume volume, RebuildResult result, A
     private Task PlaceTwinsInAsync(ulong directory, ulong made, CancellationToken cancellation) => Twins.PlaceAsync(
         directory,
         made,
-        record => FindMade(record.Ino) is null,
+        record => FindMade(record.Ino) is null ? record : null,
         (link, notice) => report($"{PathOf(link)}: {notice}"),
         cancellation);
 
-    private async Task<(ulong Ino, bool IsNew)> CreateDirectoryAsync(
+    private async Task<MadeInode> CreateDirectoryAsync(
         ulong parent, string name, InodeRecord record, CancellationToken cancellationToken)
     {
         try
         {
-            return await Twins.CreateAsync(parent, name, record, cancellationToken);
+            return await Twins.CreateAsync(record, [new(parent, name)], cancellationToken);
         }
         catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
         {
@@ -193,13 +195,13 @@ internal sealed class RebuildTree(IArchiveVolume volume, RebuildResult result, A
         }
     }
 
-    private async Task<(ulong, string)> FindLostPlaceAsync(InodeRecord record, CancellationToken cancellationToken)
+    private async Task<FileName> FindLostPlaceAsync(InodeRecord record, CancellationToken cancellationToken)
     {
         var lost = new InodeRecord { Ino = 0, Time = 0, Mode = DirectoryMode };
         string name = Lost;
         for (int number = 2; _taken.Contains(name); number++)
             name = $"{Lost}.{number}";
-        var (directory, _) = await CreateDirectoryAsync(RootIno, name, lost, cancellationToken);
-        return (directory, record.Ino.ToString(CultureInfo.InvariantCulture));
+        var (directory, _, _) = await CreateDirectoryAsync(RootIno, name, lost, cancellationToken);
+        return new(directory, record.Ino.ToString(CultureInfo.InvariantCulture));
     }
 }

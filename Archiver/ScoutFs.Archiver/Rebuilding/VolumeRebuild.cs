@@ -137,10 +137,11 @@ internal sealed class VolumeRebuild(IArchiveVolume volume, ArchiveView store, Ac
         CancellationToken end)
     {
         using var plan = new RebuildPlan(fsid, SliceInodes);
-        using var tree = new RebuildTree(volume, Result, report);
-        await tree.ReadAsync(states, plan.Add, end);
         var contents = new ContentsArchive(volume, store, readsBack: false);
-        var inodes = new InodeRebuild(volume, contents, tree, Result, report);
+        var restorer = new InodeRestorer(volume, contents);
+        using var tree = new RebuildTree(volume, restorer, Result, report);
+        await tree.ReadAsync(states, plan.Add, end);
+        var inodes = new InodeRebuild(restorer, contents, tree, Result, report);
         var options = new ParallelOptions { MaxDegreeOfParallelism = parallelCount, CancellationToken = end };
         await using var slices = new SliceRebuild(
             states, plan, new RebuildCheckpoints(volume, plan), tree, inodes, Result, Progress, options);

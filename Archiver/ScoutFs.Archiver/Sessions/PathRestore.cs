@@ -165,7 +165,6 @@ internal sealed class PathRestore(
             bool isFile = !record.ToState().IsDirectory;
             var place = new TreeRestore.Place(parent, name, target)
             {
-                IsBesideOthers = isFile,
                 Unfinished = isFile ? await FindUnfinishedAsync(parent, name, cancellationToken) : null,
                 Existing = isFilling ? existing!.Ino : 0,
                 IsWritable = User?.Target!.Names.Count == 0,
@@ -300,7 +299,8 @@ internal sealed class PathRestore(
             if ((at < end && !wanted.All) || !await ReportOmittedAsync(path, history, omissions, cancellationToken))
             {
                 string others = User is null ? "" : "belong to other users, ";
-                foreach (string below in await omissions.ListIncompleteAsync(record, tree, cancellationToken))
+                var incomplete = await omissions.ListIncompleteAsync(restore.Directories, tree, cancellationToken);
+                foreach (string below in incomplete)
                 {
                     output.Note(
                         $"{Path.Join(path, below)}: It had further entries, which {others}were moved, have expired, "
@@ -316,7 +316,7 @@ internal sealed class PathRestore(
         }
         else
         {
-            ulong ino = await restore.RestoreFileAsync(record, [place]);
+            ulong ino = await restore.RestoreFileAsync(record, [place], cancellationToken);
             _ = wanted.IsDry || await ArchiveAsync(ino);
         }
 

@@ -1,6 +1,7 @@
 using ScoutFs.Archiver.Format;
 using ScoutFs.Client;
 using ScoutFs.Platform.Text;
+using static ScoutFs.AdminApi.ModeBits;
 
 namespace ScoutFs.Archiver.Volumes;
 
@@ -27,6 +28,23 @@ internal static class ClientRecords
     public static bool IsOwn(string name) =>
         name == FileTag.Name || ReleaseIndex.IsAttribute(name) || ReleasedCopy.VersionOf(name) is not null
         || EpochMarker.IsAttribute(name) || WaitNotice.RidOf(name) is not null || DerivedNames.Includes(name);
+
+    /// <summary>The mode of a new inode of a record's type that only its owner may use.</summary>
+    public static uint BlankModeOf(InodeRecord record)
+    {
+        const uint OwnerReadWrite = 0x180;
+        uint type = record.Mode & TypeMask;
+        return type | type switch
+        {
+            LinkType => OwnerAccess | OthersAccess,
+            DirectoryType => OwnerAccess,
+            _ => OwnerReadWrite,
+        };
+    }
+
+    /// <summary>The target of a symbolic link; null for other types.</summary>
+    public static string? TargetOf(InodeRecord record) =>
+        record.Target is null ? null : RecordText.Decode(record.Target);
 
     /// <summary>The attributes of an inode.</summary>
     public static InodeState ToState(FileState file) => new()

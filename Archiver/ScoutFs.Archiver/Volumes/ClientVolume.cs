@@ -548,22 +548,18 @@ internal sealed class ClientVolume : IArchiveVolume
 
     /// <inheritdoc/>
     public Task<(ulong Ino, bool IsNew)> CreateAsync(
-        ulong directory, string name, InodeRecord record, CancellationToken cancellationToken)
-    {
-        const uint TypeMask = 0xf000;
-        const uint OwnerReadWrite = 0x180;
-        const uint OwnerAll = 0x1c0;
-        const uint All = 0x1ff;
-        uint permissions = new InodeState { Ino = 0, Mode = record.Mode } switch
-        {
-            { IsSymbolicLink: true } => All,
-            { IsDirectory: true } => OwnerAll,
-            _ => OwnerReadWrite,
-        };
-        string? target = record.Target is null ? null : RecordText.Decode(record.Target);
-        return RunAsync(_volume.CreateInodeAsync(
-            directory, name, (record.Mode & TypeMask) | permissions, target, record.Device, cancellationToken));
-    }
+        ulong directory, string name, InodeRecord record, CancellationToken cancellationToken) => RunAsync(
+        _volume.CreateInodeAsync(
+            directory, name, BlankModeOf(record), TargetOf(record), record.Device, cancellationToken));
+
+    /// <inheritdoc/>
+    public Task<(ulong Ino, bool IsNew)> CreateAtomicallyAsync(
+        IReadOnlyList<FileName> names,
+        InodeRecord record,
+        Func<ulong, Task> complete,
+        CancellationToken cancellationToken) => RunAsync(
+        _volume.CreateInodeAtomicallyAsync(
+            names, BlankModeOf(record), complete, TargetOf(record), record.Device, cancellationToken));
 
     /// <inheritdoc/>
     public Task LinkAsync(ulong ino, ulong directory, string name, CancellationToken cancellationToken) =>

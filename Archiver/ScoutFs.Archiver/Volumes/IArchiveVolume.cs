@@ -198,6 +198,16 @@ internal interface IArchiveVolume : IDisposable
     Task<(ulong Ino, bool IsNew)> CreateAsync(
         ulong directory, string name, InodeRecord record, CancellationToken cancellationToken);
 
+    /// <summary>Like <see cref="CreateAsync"/>, for anything but a directory, but the inode gets its names only after
+    /// <paramref name="complete"/> has succeeded for it. Otherwise it is deleted, also after a kill or crash.</summary>
+    /// <returns>The inode. It is not new if one of the same type, target and device has the first name.</returns>
+    /// <exception cref="VolumeCallException">Refused, when something else has a name.</exception>
+    Task<(ulong Ino, bool IsNew)> CreateAtomicallyAsync(
+        IReadOnlyList<FileName> names,
+        InodeRecord record,
+        Func<ulong, Task> complete,
+        CancellationToken cancellationToken);
+
     /// <summary>Adds a hard link, unless the inode already has it.</summary>
     Task LinkAsync(ulong ino, ulong directory, string name, CancellationToken cancellationToken);
 

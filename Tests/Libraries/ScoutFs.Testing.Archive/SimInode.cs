@@ -14,6 +14,9 @@ internal sealed record SimInode(InodeState State)
 
     public ImmutableArray<(ulong Directory, string Name)> Links { get; init; } = [];
 
+    /// <summary>It is being restored, and has no name yet.</summary>
+    public bool IsUnnamed => Links.IsEmpty && !State.IsDirectory;
+
     /// <summary>What an application must read, even while it is offline; null: no data.</summary>
     public Content? Content { get; init; }
 

@@ -259,29 +259,45 @@ internal abstract class VolumeClient(VolumeModel volume, int mount, string archi
         BatchAsync(files, release => release.Inode.Ino, Release, end);
 
     public virtual Task<(ulong Ino, bool IsNew)> CreateAsync(
-        ulong directory, string name, InodeRecord record, CancellationToken end)
+        ulong directory, string name, InodeRecord record, CancellationToken end) => CallAsync(
+        () => FindSame(new(directory, name), record)
+            ?? (_volume.Create(directory, name, BlankModeOf(record), record.Target), true),
+        end);
+
+    public virtual async Task<(ulong Ino, bool IsNew)> CreateAtomicallyAsync(
+        IReadOnlyList<Client.FileName> names, InodeRecord record, Func<ulong, Task> complete, CancellationToken end)
     {
-        uint type = record.Mode & TypeMask;
-        uint mode = type switch { 0x4000 => 0x41c0, 0xa000 => VolumeModel.LinkMode, _ => type | 0x180 };
-        return CallAsync(
-            () => _volume.Find(Get(directory).Ino, name) switch
-            {
-                null => (_volume.Create(directory, name, mode, record.Target), true),
-                var old when (old.State.Mode & TypeMask) == type && old.Target == record.Target => (old.Ino, false),
-                _ => throw Refusal("The name exists."),
-            },
-            end);
+        Action? close = null;
+        var first = await CallAsync(() => FindSame(names[0], record) ?? (CreateUnnamed(), true), end);
+        if (!first.IsNew)
+            return first;
+        try
+        {
+            await complete(first.Ino);
+            return await CallAsync(() => FindSame(names[0], record) ?? LinkAll(), end);
+        }
+        finally
+        {
+            close!();
+        }
+
+        ulong CreateUnnamed()
+        {
+            var (ino, rid) = (_volume.CreateUnnamed(BlankModeOf(record), record.Target), _volume.Rid);
+            close = Hold(() => _volume.Close(rid == _volume.Rid ? ino : 0));
+            return ino;
+        }
+
+        (ulong, bool) LinkAll()
+        {
+            foreach (var (directory, name) in names)
+                Link(first.Ino, directory, name);
+            return first;
+        }
     }
 
-    public Task LinkAsync(ulong ino, ulong directory, string name, CancellationToken end) => RunAsync(
-        () =>
-        {
-            if (_volume.Find(Get(directory).Ino, name) is not { } old)
-                _volume.Link(Get(ino).Ino, directory, name);
-            else if (old.Ino != ino)
-                throw Refusal("The name exists.");
-        },
-        end);
+    public Task LinkAsync(ulong ino, ulong directory, string name, CancellationToken end) =>
+        RunAsync(() => Link(ino, directory, name), end);
 
     public virtual Task SetAttributesAsync(ulong ino, InodeRecord record, CancellationToken end) => ChangeAsync(
         ino,
@@ -361,6 +377,9 @@ internal abstract class VolumeClient(VolumeModel volume, int mount, string archi
 
     /// <summary>Runs a call while no other one runs. Its name is that of the method of the interface.</summary>
     protected abstract Task<T> AdmitAsync<T>(string name, Func<T> call);
+
+    /// <summary>Takes a reference, which is dropped when the result is called or the client's process ends.</summary>
+    protected abstract Action Hold(Action drop);
 
     /// <summary>A call through the current mount is about to take effect.</summary>
     protected abstract void Enter(string name);
@@ -453,6 +472,26 @@ internal abstract class VolumeClient(VolumeModel volume, int mount, string archi
         var offline = Content.NumbersOf(file.Offline & range).ToHashSet();
         return Content.NumbersOf(((file.Online & ~file.Unwritten) | file.Offline) & range).Select(
             block => new FileExtent((ulong)block * Content.BlockBytes, Content.BlockBytes, offline.Contains(block)));
+    }
+
+    private static uint BlankModeOf(InodeRecord record) =>
+        (record.Mode & TypeMask) switch { 0x4000 => 0x41c0, 0xa000 => VolumeModel.LinkMode, var type => type | 0x180 };
+
+    private (ulong Ino, bool IsNew)? FindSame(Client.FileName name, InodeRecord record) =>
+        _volume.Find(Get(name.DirectoryIno).Ino, name.Name) switch
+        {
+            null => null,
+            var old when ((old.State.Mode ^ record.Mode) & TypeMask) == 0 && old.Target == record.Target =>
+                (old.Ino, false),
+            _ => throw Refusal("The name exists."),
+        };
+
+    private void Link(ulong ino, ulong directory, string name)
+    {
+        if (_volume.Find(Get(directory).Ino, name) is not { } old)
+            _volume.Link(Get(ino).Ino, directory, name);
+        else if (old.Ino != ino)
+            throw Refusal("The name exists.");
     }
 
     private IEnumerable<ulong> Search(Func<SimInode, bool> matches) =>

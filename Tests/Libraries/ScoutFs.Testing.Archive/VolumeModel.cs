@@ -82,6 +82,7 @@ internal abstract class VolumeModel
     /// <summary>Ends the mounts as a crash does, and mounts the volume again.</summary>
     public void Remount()
     {
+        Committed = Committed.RemoveRange(Committed.Values.Where(inode => inode.IsUnnamed).Select(inode => inode.Ino));
         (Inodes, Seq, Rid, Waiting) = (Committed, Seq + 1, NextRid(), []);
         NotifyWatchers();
     }
@@ -121,10 +122,16 @@ internal abstract class VolumeModel
 
     public ulong Create(ulong directory, string name, uint mode, string? target = null)
     {
+        ulong ino = CreateUnnamed(mode, target);
+        Link(ino, directory, name);
+        return ino;
+    }
+
+    public ulong CreateUnnamed(uint mode, string? target)
+    {
         ulong ino = NextIno();
         var state = new InodeState { Ino = ino, Mode = mode, Crtime = Time, Mtime = Time, Atime = Time };
         Put(new SimInode(state with { Size = (ulong)(target?.Length ?? 0) }) { Target = target });
-        Link(ino, directory, name);
         return ino;
     }
 
@@ -160,6 +167,13 @@ internal abstract class VolumeModel
     {
         Inodes = Inodes.Remove(ino);
         EndWaits(ino);
+    }
+
+    /// <summary>Drops the last reference to an inode from <see cref="CreateUnnamed"/>.</summary>
+    public void Close(ulong ino)
+    {
+        if (Inodes.GetValueOrDefault(ino) is { IsUnnamed: true })
+            Delete(ino);
     }
 
     /// <summary>Lets an application wait for the offline data of a file.</summary>

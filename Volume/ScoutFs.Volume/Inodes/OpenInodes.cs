@@ -18,7 +18,9 @@ public sealed class OpenInodes
     // How many of those references belong to archive agents.
     private readonly Dictionary<ulong, int> _agentCounts = [];
     private readonly HashSet<ulong> _unlinked = [];
-    private readonly HashSet<ulong> _recalling = [];
+
+    // Inodes that agents may open although they have no links.
+    private readonly HashSet<ulong> _shown = [];
 
     /// <summary>Creates an empty table.</summary>
     public OpenInodes(Lock gate) => _gate = gate;
@@ -88,17 +90,22 @@ public sealed class OpenInodes
             return _counts.ContainsKey(ino);
     }
 
-    /// <summary>Whether an unlinked inode is being recalled: from the first wait for its offline data until its last
-    /// reference is dropped. The first staged block wakes the reader, and the recall must be able to
-    /// continue.</summary>
-    public bool KeepRecalling(ulong ino, bool hasWaiter)
+    /// <summary>Lets archive agents open an inode that has no links, until its last reference is dropped. Has no
+    /// effect on an inode that is not in use.</summary>
+    public void ShowToAgents(ulong ino)
     {
         lock (_gate)
         {
-            if (hasWaiter && _counts.ContainsKey(ino))
-                _ = _recalling.Add(ino);
-            return _recalling.Contains(ino);
+            if (_counts.ContainsKey(ino))
+                _ = _shown.Add(ino);
         }
+    }
+
+    /// <summary>Whether <see cref="ShowToAgents"/> is in effect for an inode.</summary>
+    public bool IsShownToAgents(ulong ino)
+    {
+        lock (_gate)
+            return _shown.Contains(ino);
     }
 
     /// <summary>Lists all inodes in use, in ascending order because adjacent inodes are stored together.</summary>
@@ -149,7 +156,7 @@ public sealed class OpenInodes
                 return false;
             }
 
-            _ = _recalling.Remove(ino);
+            _ = _shown.Remove(ino);
             isUnlinked = _unlinked.Remove(ino);
             return true;
         }

@@ -179,6 +179,9 @@ public sealed partial class FileSystem
         return (error, done.Item);
     }
 
+    /// <summary>Lets <see cref="OpenForAgentAsync"/> accept an unnamed inode that the caller holds.</summary>
+    public void ShowToAgents(ulong ino) => _mount.OpenInodes.ShowToAgents(ino);
+
     /// <summary>Drops an agent's reference. An unlinked inode is deleted after the last reference.</summary>
     public void CloseForAgent(ulong ino, bool hasNoLinks)
     {

@@ -11,8 +11,8 @@ namespace ScoutFs.Volume.Mounting;
 /// <remarks>No mount can be deleting the inode while the read lock of its group is held.</remarks>
 /// <param name="ino">Inode number.</param>
 /// <param name="openInodes">The mount's inodes in use.</param>
-/// <param name="waiters">Given for an archive agent, which may also open an unlinked inode that is being recalled.
-/// </param>
+/// <param name="waiters">Given for an archive agent, which may also open an inode without links that is being
+/// recalled or restored.</param>
 internal struct OpenByHandleOperation(ulong ino, OpenInodes openInodes, OfflineWaiters? waiters = null) : IOperation
 {
     /// <summary>None; NotFound, also for an inode without a link; Corrupt.</summary>
@@ -26,8 +26,12 @@ internal struct OpenByHandleOperation(ulong ino, OpenInodes openInodes, OfflineW
     {
         if (!InodeAccess.Load(context, ino, LockMode.Read, out var inode, out var error))
             return false;
-        bool isHidden = error == FsError.None && inode.Item.Nlink == 0U
-            && (waiters is null || !openInodes.KeepRecalling(ino, waiters.Find(ino, blocksWriters: false) != 0));
+        bool isUnlinked = error == FsError.None && inode.Item.Nlink == 0U;
+
+        // The first staged block wakes the reader, and the recall must be able to continue.
+        if (isUnlinked && waiters is not null && waiters.Find(ino, blocksWriters: false) != 0)
+            openInodes.ShowToAgents(ino);
+        bool isHidden = isUnlinked && (waiters is null || !openInodes.IsShownToAgents(ino));
         Error = isHidden ? FsError.NotFound : error;
         Item = inode.Item;
         if (Error == FsError.None && waiters is null)

@@ -1,4 +1,5 @@
 using System;
+using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Simulation.Models;
@@ -22,6 +23,24 @@ internal sealed class VolumeConnection : VolumeClient
     public override string MountPoint => Node.MountPoint;
 
     private World World => _command.World;
+
+    public override Task<(ulong Ino, bool IsNew)> CreateAsync(
+        ulong directory, string name, InodeRecord record, CancellationToken end)
+    {
+        if (!record.ToState().IsDirectory)
+            World.Scheduler.Fail("a file has a name before it is complete", name);
+        return base.CreateAsync(directory, name, record, end);
+    }
+
+    protected override Action Hold(Action drop)
+    {
+        _command.Job.Exited += drop;
+        return () =>
+        {
+            _command.Job.Exited -= drop;
+            drop();
+        };
+    }
 
     protected override async Task<T> AdmitAsync<T>(string name, Func<T> call)
     {

@@ -19,6 +19,9 @@ internal sealed class SimProcess(Scheduler scheduler, string name)
     /// <summary>Gives each line to the process that prints it. It replaces both writers of the console.</summary>
     public static TextWriter Terminal { get; } = new Dispatcher();
 
+    /// <summary>Raised once, also by a kill.</summary>
+    public event Action? Exited;
+
     public string Name { get; } = name;
 
     public List<string> Output { get; } = [];
@@ -66,6 +69,7 @@ internal sealed class SimProcess(Scheduler scheduler, string name)
             return;
         (ExitCode, ExitTime) = (code, scheduler.Now);
         scheduler.CancelAll(this);
+        Exited?.Invoke();
         Log(EventTrace.Steps, "exit", $"{code}");
     }
 

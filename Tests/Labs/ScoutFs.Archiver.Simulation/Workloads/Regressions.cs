@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Text;
 using System.Text.Json.Nodes;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Files;
@@ -45,6 +46,7 @@ internal sealed class Regressions(World world)
         ("stale-tag", 1, one => one.RecallWithStaleTagAsync()),
         ("dropped-member", 1, one => one.RollBackToDroppedMemberAsync()),
         ("reused-directory-number", 1, one => one.FillDirectoryAfterRollbackAsync()),
+        ("partial-directory", 1, one => one.FillAfterRecordedPartialDirectoryAsync()),
         ("recorded-leftover", 1, one => one.RestoreAfterRecordedLeftoverAsync()),
         ("rebuild-into-rollback", 1, one => one.RebuildIntoRollbackAsync()),
         ("rebuild-unfinished-cloned", 2, one => one.Rebuilds.CopyUnfinishedAsync(isClone: true)),
@@ -65,6 +67,8 @@ internal sealed class Regressions(World world)
         ("rule-lengthened-and-removed", 1, one => one.Rules.KeepLengthenedAsync()),
         ("rule-and-expired-time", 1, one => one.Rules.RestoreExpiredTimeAsync()),
         ("rule-in-damaged-part", 1, one => one.Rules.CleanWithDamagedRulesAsync()),
+        ("rule-in-damaged-part-of-retired-volume", 1, one => one.Rules.RetireWithDamagedRulesAsync()),
+        ("rule-and-lost-mark", 1, one => one.Rules.RecoverMarkAsync()),
         ("rule-of-moved-folder", 2, one => one.Rules.DropAfterMoveAsync()),
         ("rule-with-another-store", 3, one => one.Rules.DropBeforeReplacementAsync()),
         ("rule-excludes-untagged", 1, one => one.Rules.ExcludeUntaggedAsync(isIncremental: false)),
@@ -432,16 +436,35 @@ internal sealed class Regressions(World world)
             throw new ViolationException("an open directory gets the files of a closed one", $"{command}");
     }
 
-    // A killed restore has left an empty file, and an administrator has changed its mode.
+    // The archiver has recorded the directory that a killed restore made, but not yet the file in it.
+    private async Task FillAfterRecordedPartialDirectoryAsync()
+    {
+        Files.Write("top/sub/file", Applications.SmallBytes);
+        await ExpectAsync(0, _node.RunOnce());
+        Files.Remove("top/sub");
+        string[] fill = ["restore", "--missing", Node.PathOf("top")];
+        var killed = world.Start(_node, fill);
+        _ = await world.Scheduler.RunAsync(TimeSpan.FromMinutes(1), () => Volume.Find("top/sub/file") is not null);
+        killed.Job.Kill();
+        var file = Volume.Find("top/sub/file")!;
+        Volume.Delete(file.Ino);
+        await ExpectAsync(0, _node.RunOnce());
+        Volume.Put(file);
+        var command = await new Request(_node, fill).RunAsync(world);
+        if (command.Job.ExitCode != 0 || command.Prints("further entries"))
+            throw new ViolationException("a repeated restore reports entries that nobody has lost", $"{command}");
+    }
+
+    // A killed restore of release 1.3.4 has left an empty file, and an administrator has changed its mode.
     private async Task RestoreAfterRecordedLeftoverAsync()
     {
         var (original, path) = (Volume.Find("small")!.State, Node.PathOf("small"));
         Files.Remove("small");
         await world.PassAsync(TimeSpan.FromMinutes(1));
         ulong left = Volume.Create(SimVolume.Root, "small", original.Mode);
-        var marker = new UnfinishedFile($"{original.Ino}.{original.DataVersion}", original.Mtime.Seconds, false, null);
+        byte[] marker = Encoding.UTF8.GetBytes($"{original.Ino}.{original.DataVersion} {original.Mtime.Seconds} 0");
         var root = Volume.Inodes[SimVolume.Root];
-        Volume.Put(root with { Xattrs = root.Xattrs.SetItem(UnfinishedFile.XattrOf("small"), marker.ToBytes()) });
+        Volume.Put(root with { Xattrs = root.Xattrs.SetItem(UnfinishedFile.XattrOf("small"), marker) });
         await ExpectAsync(0, _node.RunOnce());
         await ExpectAsync(1, new Request(_node, "restore", "--missing", path) { MayFail = true });
         Files.Remove("small");

@@ -289,12 +289,12 @@ internal sealed class FileOperationTests
             IsDry = true,
             Report = _archive.Said.Add,
         };
-        _ = await restore.RestoreFileAsync(record, [new TreeRestore.Place(1, "log", "log")]);
+        _ = await restore.RestoreFileAsync(record, [new(1, "log", "log")], CancellationToken.None);
         Assert.That(_archive.Said, Has.Exactly(isMixed ? 1 : 0).StartsWith("log: It changed while"));
     }
 
     [Test]
-    public async Task RestoreTree_Interrupted_IsResumed()
+    public async Task RestoreTree_Interrupted_IsResumed([Values] bool isEarlierRelease)
     {
         _archive.Volume.Write(11, "second", Data);
         await _archive.ArchiveAsync();
@@ -311,10 +311,11 @@ internal sealed class FileOperationTests
             _ => Task.FromResult(isArchived),
             CancellationToken.None);
 
+        _archive.Volume.NamesFirst = isEarlierRelease;
         _archive.Volume.SettingAttributes = ino => _ = ino == 102 ? throw new OperationCanceledException() : 0;
         _ = await Assert.CatchAsync<OperationCanceledException>(() => RunAsync(isResuming: false));
         Assert.That(_archive.Volume.Xattrs.Keys, Is.EqualTo([(100UL, RestoreMarker.Xattr)]));
-        _archive.Volume.SettingAttributes = _ => { };
+        (_archive.Volume.SettingAttributes, _archive.Volume.NamesFirst) = (_ => { }, false);
 
         // The tree is unfinished until the catalogue has its files.
         _ = await RunAsync(isResuming: true, isArchived: false);
@@ -346,7 +347,8 @@ internal sealed class FileOperationTests
         var catalogue = new CatalogueScan(_archive.Store, SimulatedVolume.Fsid);
         var history = await PathHistory.FindAsync(catalogue, ["file"], NameRules.Exact, CancellationToken.None);
         var record = history.At(long.MaxValue)!;
-        return (await MakeTreeRestore(isResuming: false).RestoreFileAsync(record, [new(1, "file", "")]), record.Copy!);
+        var restore = MakeTreeRestore(isResuming: false);
+        return (await restore.RestoreFileAsync(record, [new(1, "file", "")], CancellationToken.None), record.Copy!);
     }
 
     private async Task<FileArchiving> MakeArchivingAsync() => new(

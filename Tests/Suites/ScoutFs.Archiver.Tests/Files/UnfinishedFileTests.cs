@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Concurrent;
+using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
@@ -13,7 +14,8 @@ using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Tests.Files;
 
-/// <summary>A repeated restore names each half-made file, and never one with data that the archive lacks.</summary>
+/// <summary>An interrupted restore leaves no half-made file. A repeated one names each that an earlier release has
+/// left, and never one with data that the archive lacks.</summary>
 internal sealed class UnfinishedFileTests
 {
     private const ulong Ino = 10;
@@ -25,10 +27,10 @@ internal sealed class UnfinishedFileTests
 
     private SimulatedArchive _archive = null!;
 
-    /// <summary>What the releases have written.</summary>
+    /// <summary>What the earlier releases have written.</summary>
     internal enum Marker
     {
-        Current,
+        WithCrtime,
         WithoutCrtime,
         None,
     }
@@ -49,8 +51,30 @@ internal sealed class UnfinishedFileTests
     }
 
     [Test]
+    public async Task RestoreOfMissingFiles_Interrupted_LeavesNothingThatCouldBeRenamedOrLinked()
+    {
+        var (volume, none) = (_archive.Volume, CancellationToken.None);
+        await volume.LinkAsync(Ino, 1, "link", none);
+        await _archive.ArchiveAsync();
+        volume.Delete(Ino);
+        volume.SettingAttributes = _ => throw new OperationCanceledException();
+        _ = await Assert.CatchAsync<OperationCanceledException>(FillRootAsync);
+        Assert.That(volume.Inodes, Is.Empty);
+        Assert.That(volume.Xattrs, Is.Empty);
+
+        volume.SettingAttributes = _ => { };
+        _archive.Said.Clear();
+        await FillRootAsync();
+        ulong ino = await volume.FindEntryAsync(1, "file", none);
+        _ = await _archive.RecallAsync(ino);
+        Assert.That(volume.Read(ino), Is.EqualTo(Data));
+        Assert.That(await volume.FindEntryAsync(1, "link", none), Is.EqualTo(ino));
+        Assert.That(_archive.Said, Is.Empty);
+    }
+
+    [Test]
     public async Task RestoreOfMissingFiles_RepeatedAfterAnInterruption_NamesTheUnfinishedFile(
-        [Values(Marker.Current, Marker.WithoutCrtime)] Marker marker,
+        [Values(Marker.WithCrtime, Marker.WithoutCrtime)] Marker marker,
         [Values] bool isRecorded,
         [Values] bool isEmpty,
         [Values(0x8180u, 0x81b0u)] uint leftMode,
@@ -141,7 +165,7 @@ internal sealed class UnfinishedFileTests
         var first = await FindRecordAsync();
         volume.Write(Ino, "file", [7, 8, 9], Mtime.Seconds, first.Copy!.Version + 1);
         var left = await InterruptRestoreAsync(
-            marker, () => MakeRestore().RestoreFileAsync(first, [new(1, "file", "") { IsBesideOthers = true }]));
+            marker, () => MakeRestore().RestoreFileAsync(first, [new(1, "file", "")], CancellationToken.None), first);
         volume.Write(left.Ino, "file", [4, 5, 6], version: left.DataVersion + 1);
 
         _archive.Said.Clear();
@@ -157,7 +181,7 @@ internal sealed class UnfinishedFileTests
         await _archive.ArchiveAsync();
         var first = await FindRecordAsync();
         volume.Write(Ino, "file", [7, 8, 9], Mtime.Seconds, first.Copy!.Version + 1);
-        volume.Delete((await InterruptRestoreAsync(Marker.Current)).Ino);
+        volume.Delete((await InterruptRestoreAsync(Marker.WithCrtime)).Ino);
         var (ino, _) = await volume.CreateAsync(1, "file", first, none);
         await volume.SetReleasedAsync(ino, first.Copy, isBorrowed: true, none);
         await volume.RestoreAsync(ino, first, none);
@@ -184,6 +208,7 @@ internal sealed class UnfinishedFileTests
         await _archive.ArchiveAsync();
         volume.Delete(ino);
         await InterruptAsync(FillRootAsync);
+        await MarkAsync("symlink", await FindRecordAsync("symlink"), Marker.WithCrtime);
 
         // With the same target, this is what a restore leaves if it is killed before it sets the crtime.
         volume.Delete(await volume.FindEntryAsync(1, "symlink", none));
@@ -212,8 +237,7 @@ internal sealed class UnfinishedFileTests
     public async Task RestoreOfMissingFiles_WhereAHalfMadeFileHasAnotherName_DoesNotLinkItAgain()
     {
         var (volume, none) = (_archive.Volume, CancellationToken.None);
-        var marker = new UnfinishedFile("5.1", Mtime.Seconds, IsRetained: false, "500.000000000");
-        await volume.SetXattrAsync(1, UnfinishedFile.XattrOf("left"), marker.ToBytes(), none);
+        await volume.SetXattrAsync(1, UnfinishedFile.XattrOf("left"), [.. "5.1 500 0 500.000000000"u8], none);
         var (ino, _) = await volume.CreateAsync(1, "left", new InodeRecord { Ino = 0, Time = 0, Mode = 0x8180 }, none);
         await volume.LinkAsync(ino, 1, "link", none);
         await _archive.ArchiveAsync();
@@ -234,7 +258,7 @@ internal sealed class UnfinishedFileTests
         await volume.SetAttributesAsync(directory, open, none);
         await volume.LinkAsync(Ino, directory, "link", none);
         volume.Write(directory + 1, "later", Data);
-        var left = await InterruptRestoreAsync(Marker.Current, () =>
+        var left = await InterruptRestoreAsync(Marker.WithCrtime, () =>
         {
             volume.Delete(directory);
             return FillRootAsync();
@@ -283,28 +307,34 @@ internal sealed class UnfinishedFileTests
     }
 
     // Archives and deletes the file, and returns the half-made one.
-    private async Task<InodeState> InterruptRestoreAsync(Marker marker, Func<Task>? restore = null)
+    private async Task<InodeState> InterruptRestoreAsync(
+        Marker marker, Func<Task>? restore = null, InodeRecord? version = null)
     {
         var (volume, none) = (_archive.Volume, CancellationToken.None);
         await _archive.ArchiveAsync();
         volume.Delete(Ino);
         await InterruptAsync(restore ?? FillRootAsync);
-        foreach (var ((directory, xattr), value) in volume.Xattrs)
-        {
-            if (marker == Marker.None)
-                await volume.RemoveXattrAsync(directory, xattr, none);
-            else if (marker == Marker.WithoutCrtime)
-                await volume.SetXattrAsync(directory, xattr, value[..Array.LastIndexOf(value, (byte)' ')], none);
-        }
-
+        await MarkAsync("file", version ?? await FindRecordAsync(), marker);
         return (await volume.FindInodeAsync(await volume.FindEntryAsync(1, "file", none), none))!;
     }
 
     private async Task InterruptAsync(Func<Task> restore)
     {
-        _archive.Volume.SettingAttributes = _ => throw new OperationCanceledException();
+        var volume = _archive.Volume;
+        (volume.SettingAttributes, volume.NamesFirst) = (_ => throw new OperationCanceledException(), true);
         _ = await Assert.CatchAsync<OperationCanceledException>(() => restore());
-        _archive.Volume.SettingAttributes = _ => { };
+        (volume.SettingAttributes, volume.NamesFirst) = (_ => { }, false);
+    }
+
+    // The releases marked each link of the file.
+    private async Task MarkAsync(string name, InodeRecord record, Marker marker)
+    {
+        var (volume, none) = (_archive.Volume, CancellationToken.None);
+        string crtime = marker == Marker.WithCrtime ? $" {record.Crtime.Seconds}.{record.Crtime.Nanoseconds:d9}" : "";
+        byte[] value = Encoding.UTF8.GetBytes($"{ArchivedVersion.IdOf(record)} {record.Mtime.Seconds} 0{crtime}");
+        var links = await volume.ListLinksAsync(await volume.FindEntryAsync(1, name, none), none);
+        foreach (var link in marker == Marker.None ? [] : links)
+            await volume.SetXattrAsync(link.Directory, UnfinishedFile.XattrOf(link.Name), value, none);
     }
 
     private async Task ReleaseAsync(ulong ino)
@@ -317,8 +347,8 @@ internal sealed class UnfinishedFileTests
         Assert.That((await volume.FindInodeAsync(ino, CancellationToken.None))!.OfflineBlocks, Is.EqualTo(1));
     }
 
-    private async Task<InodeRecord> FindRecordAsync() =>
-        (await PathHistory.FindAsync(Catalogue, ["file"], NameRules.Exact, CancellationToken.None)).At(long.MaxValue)!;
+    private async Task<InodeRecord> FindRecordAsync(string name = "file") =>
+        (await PathHistory.FindAsync(Catalogue, [name], NameRules.Exact, CancellationToken.None)).At(long.MaxValue)!;
 
     private async Task FillRootAsync()
     {

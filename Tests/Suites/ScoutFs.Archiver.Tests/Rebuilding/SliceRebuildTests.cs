@@ -102,7 +102,7 @@ internal sealed class SliceRebuildTests
     public async Task Directories_InACycle_GetTheSamePlacesWhicheverIsNeededFirst([Values(30, 31, 32, 33)] int first)
     {
         InodeRecord[] records = [Directory(30, 32), Directory(31, 33), Directory(32, 31), Directory(33, 32)];
-        using var tree = new RebuildTree(Volume, new RebuildResult(), _ => { });
+        using var tree = new RebuildTree(Volume, new(Volume, _lost.Contents), new RebuildResult(), _ => { });
         await tree.ReadAsync(records.ToAsyncEnumerable(), _ => { }, None);
         foreach (ulong ino in records.Select(record => record.Ino).Prepend((ulong)first))
             _ = await tree.MakeDirectoryAsync(ino, None);
@@ -115,7 +115,7 @@ internal sealed class SliceRebuildTests
     {
         var own = Directory(30, 1);
         InodeRecord[] records = [own with { Links = [own.Links[0] with { Name = "lost+found" }] }, Directory(31, 99)];
-        using var tree = new RebuildTree(Volume, new RebuildResult(), _ => { });
+        using var tree = new RebuildTree(Volume, new(Volume, _lost.Contents), new RebuildResult(), _ => { });
         await tree.ReadAsync(records.ToAsyncEnumerable(), _ => { }, None);
         _ = await tree.MakeDirectoryAsync(31, None);
         Assert.That(_created, Is.EquivalentTo(new (ulong, string)[] { (1, "lost+found.2"), (100, "31") }));

@@ -53,14 +53,45 @@ internal sealed class VolumeRebuildTests
     public async Task Rebuild_OfAFileTaggedBeforeItGotItsAttributes_CompletesIt()
     {
         await _lost.ArchiveAsync();
-        Volume.SettingAttributes = _ => throw new OperationCanceledException();
+        (Volume.SettingAttributes, Volume.NamesFirst) = (_ => throw new OperationCanceledException(), true);
         _ = await Assert.CatchAsync<OperationCanceledException>(RebuildAsync);
         Assert.That(await RebuildMark.IsInProgressAsync(_lost.Store, Number, None));
         Volume.SetTag(NewIno, (await _lost.Volume.FindTagAsync(10, None))!);
-        Volume.SettingAttributes = _ => { };
+        (Volume.SettingAttributes, Volume.NamesFirst) = (_ => { }, false);
         _ = await RebuildAsync();
         await AssertCompleteAsync();
         Assert.That(await RebuildMark.IsInProgressAsync(_lost.Store, Number, None), Is.False);
+    }
+
+    [Test]
+    public async Task Rebuild_InterruptedInAFile_LeavesNoFile()
+    {
+        await _lost.ArchiveAsync();
+        Volume.SettingAttributes = _ => throw new OperationCanceledException();
+        _ = await Assert.CatchAsync<OperationCanceledException>(RebuildAsync);
+        Assert.That(Volume.Inodes, Is.Empty);
+        Volume.SettingAttributes = _ => { };
+        _ = await RebuildAsync();
+        await AssertCompleteAsync();
+    }
+
+    [Test]
+    public async Task Rebuild_AfterACrashBetweenTheLinksOfAFile_AddsThoseThatAreFree()
+    {
+        await _lost.Volume.LinkAsync(10, 1, "free", None);
+        await _lost.Volume.LinkAsync(10, 1, "taken", None);
+        await _lost.ArchiveAsync();
+        Volume.SettingAttributes = ino => _ = ino == 1 ? throw new OperationCanceledException() : 0;
+        _ = await Assert.CatchAsync<OperationCanceledException>(RebuildAsync);
+        Volume.SettingAttributes = _ => { };
+        foreach (string note in await Volume.ListNotesAsync(None))
+            await Volume.ChangeNotesAsync(null, note.Contains(RebuildCheckpoints.Created) ? [note] : [], None);
+        Volume.Rename(NewIno, "file");
+        Volume.Write(NewIno + 1, "taken", [7]);
+
+        Assert.That((await RebuildAsync()).FaultCount, Is.Zero);
+        Assert.That(await Volume.FindEntryAsync(1, "free", None), Is.EqualTo(NewIno));
+        Assert.That(await Volume.FindEntryAsync(1, "taken", None), Is.EqualTo(NewIno + 1));
     }
 
     [Test]

@@ -141,7 +141,7 @@ internal sealed class RestoreGuardTests(bool hasContainers)
             if (await FindAsync("file11") is not { } record)
                 return;
             guard.HasBorrowed = true;
-            _ = await restore.RestoreFileAsync(record, [new(SimulatedVolume.RootIno, "file11", "")]);
+            _ = await restore.RestoreFileAsync(record, [new(SimulatedVolume.RootIno, "file11", "")], None);
             await archive();
         }
 

@@ -86,6 +86,9 @@ internal sealed class SimulatedVolume : VolumeClient
     /// <summary>Called with the directory and the name before an inode is created.</summary>
     public Func<ulong, string, Task> Creating { get; set; } = (_, _) => Task.CompletedTask;
 
+    /// <summary>A restored file gets its names before it is complete, as it did before release 1.3.7.</summary>
+    public bool NamesFirst { get; set; }
+
     /// <summary>Called before the attributes of a restored inode are set. It may throw.</summary>
     public Action<ulong> SettingAttributes { get; set; } = _ => { };
 
@@ -304,6 +307,22 @@ internal sealed class SimulatedVolume : VolumeClient
         return await base.CreateAsync(directory, name, record, end);
     }
 
+    public override async Task<(ulong Ino, bool IsNew)> CreateAtomicallyAsync(
+        IReadOnlyList<FileName> names, InodeRecord record, Func<ulong, Task> complete, CancellationToken end)
+    {
+        if (!NamesFirst)
+        {
+            await Creating(names[0].DirectoryIno, names[0].Name);
+            return await base.CreateAtomicallyAsync(names, record, complete, end);
+        }
+
+        var made = await CreateAsync(names[0].DirectoryIno, names[0].Name, record, end);
+        foreach (var (directory, name) in made.IsNew ? names : [])
+            await LinkAsync(made.Ino, directory, name, end);
+        await (made.IsNew ? complete(made.Ino) : Task.CompletedTask);
+        return made;
+    }
+
     public override Task SetAttributesAsync(ulong ino, InodeRecord record, CancellationToken end)
     {
         SettingAttributes(ino);
@@ -342,6 +361,8 @@ internal sealed class SimulatedVolume : VolumeClient
         lock (_mutex)
             return Task.FromResult(call());
     }
+
+    protected override Action Hold(Action drop) => () => Run(drop);
 
     protected override void Enter(string name)
     {
