@@ -81,6 +81,10 @@ internal readonly record struct LinuxAttributes(uint? Uid, uint? Gid, uint? Mode
         _ => FileMode.Regular,
     };
 
+    /// <summary>Whether mknod(2) would need CAP_MKNOD to create an inode of this type: for every device node except a
+    /// whiteout, the character device 0:0.</summary>
+    public bool NeedsPrivilege(uint type) => IsDevice(type) && (type, Device) is not (FileMode.CharDevice, 0);
+
     /// <summary>Computes the new mode of an inode.</summary>
     /// <remarks>Any caller with FILE_WRITE_EA can set any owner. So this path never adds setuid or setgid bits to a
     /// file, and clears them when the owner or group changes.</remarks>

@@ -38,6 +38,9 @@ internal readonly record struct Creation()
     /// <summary>PID of the caller.</summary>
     public int ProcessId { get; init; }
 
+    /// <summary>The caller is an administrator. Left false if the request has no extended attributes.</summary>
+    public bool IsOfAdministrator { get; init; }
+
     /// <summary>Whether the result may be Retry.</summary>
     public bool MayRetry { get; init; }
 

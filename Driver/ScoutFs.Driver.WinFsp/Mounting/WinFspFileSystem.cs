@@ -172,6 +172,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
             ReparseData = ExtraBufferIsReparsePoint ? extra.Memory : default,
             AllocatedBytes = AllocationSize,
             ProcessId = GetOperationProcessId(),
+            IsOfAdministrator = ExtraLength != 0 && IsAdministrator(),
             MayRetry = OpenReparse.IsPossible,
             MayPark = OpenReparse.IsPossible && MayPark(trips),
             Trips = trips,

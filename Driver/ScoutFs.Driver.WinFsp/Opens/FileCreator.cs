@@ -57,7 +57,7 @@ internal sealed class FileCreator(
 
     /// <summary>Creates a file, a directory or a stream, and opens it.</summary>
     /// <returns>The file; ObjectNameCollision if the name exists in any case; ObjectNameInvalid if the name cannot be
-    /// stored; InvalidSecurityDescriptor…</returns>
+    /// stored; AccessDenied for a device node of a non-administrator; InvalidSecurityDescriptor…</returns>
     public async ValueTask<NtResult<OpenedFile>> CreateAsync(Creation creation, CancellationToken cancellationToken)
     {
         if (creation.Request.MustLeaveAlias)
@@ -115,6 +115,10 @@ internal sealed class FileCreator(
 
         bool isDirectory = creation.Options.HasFlag(OpenOptions.IsDirectory);
         uint type = reparse.Type != 0 ? reparse.Type : isDirectory ? FileMode.Directory : linux.TypeOfNew();
+
+        // A device node gives access to the hardware of Linux nodes.
+        if (linux.NeedsPrivilege(type) && !creation.IsOfAdministrator)
+            return NtStatus.AccessDenied;
         if (type is not (FileMode.Regular or FileMode.Directory) && list.Exists(static one => one.Value.Length > 0))
             return NtStatus.EasNotSupported;
         var bits = ShareClaims.BitsOf(creation.Granted, creation.Share);

@@ -82,7 +82,8 @@ internal abstract class WinFspFixture : MountedFixture
         OpenOptions options = OpenOptions.None,
         WindowsAttributes attributes = WindowsAttributes.None,
         byte[]? descriptor = null,
-        byte[]? extendedAttributes = null)
+        byte[]? extendedAttributes = null,
+        bool isAdministrator = false)
     {
         string parent = path[..Math.Max(1, path.LastIndexOf('\\'))];
         var (status, _) = await Windows.Opener.GetSecurityByNameAsync(parent, wantsDescriptor: true, None);
@@ -96,6 +97,7 @@ internal abstract class WinFspFixture : MountedFixture
             Attributes = attributes,
             Descriptor = descriptor ?? Descriptor,
             ExtendedAttributes = extendedAttributes,
+            IsOfAdministrator = isAdministrator,
         };
         return await Windows.Creator.CreateAsync(creation, None);
     }

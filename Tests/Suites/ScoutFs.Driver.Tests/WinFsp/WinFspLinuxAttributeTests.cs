@@ -65,7 +65,7 @@ internal sealed class WinFspLinuxAttributeTests : WinFspFixture
     public async Task Device_ThatWslCreates_IsOne()
     {
         var (status, opened) = await TryCreateAsync(
-            @"\tty", extendedAttributes: List(("$LXMOD", [0x21b6]), ("$LXDEV", [4, 64])));
+            @"\tty", extendedAttributes: List(("$LXMOD", [0x21b6]), ("$LXDEV", [4, 64])), isAdministrator: true);
         Assert.That((status, opened.Stat.ReparseTag), Is.EqualTo((NtStatus.Success, CharDeviceTag)));
         var item = await InodeAsync(opened.File.Ino);
         Assert.That((item.Mode.Value, item.Rdev.Value), Is.EqualTo((0x21b6U, (4U << 20) | 64)));
@@ -81,11 +81,38 @@ internal sealed class WinFspLinuxAttributeTests : WinFspFixture
         Assert.That(await SetAsync(own, ("$LXMOD", [0x2180])), Is.EqualTo(NtStatus.Success));
     }
 
+    [TestCase(0x21b6U, 1U, false)]
+    [TestCase(0x61b6U, 8U, false)]
+    [TestCase(0x61b6U, 0U, false)]
+    [TestCase(0x2000U, 0U, true)]
+    [TestCase(0x11b6U, 1U, true)]
+    public async Task SpecialFile_OfANonAdministrator_IsRefusedAsByMknod(uint mode, uint major, bool isAllowed)
+    {
+        var (status, _) = await TryCreateAsync(
+            @"\f", extendedAttributes: List(("$LXMOD", [mode]), ("$LXDEV", [major, 0])));
+        Assert.That(status, Is.EqualTo(isAllowed ? NtStatus.Success : NtStatus.AccessDenied));
+        Assert.That(await ExistsAsync(@"\f") == NtStatus.ObjectNameNotFound, Is.EqualTo(!isAllowed));
+    }
+
+    [Test]
+    public async Task File_GivenTheAttributesAndTagOfADevice_StaysRegular()
+    {
+        var file = await MakeOwnAsync(@"\f");
+        Assert.That(await SetAsync(file, ("$LXMOD", [0x21b6]), ("$LXDEV", [4, 64])), Is.EqualTo(NtStatus.Success));
+        byte[] reparse = new byte[8];
+        BinaryPrimitives.WriteUInt32LittleEndian(reparse, CharDeviceTag);
+        Assert.That(
+            await Windows.ReparsePoints.SetReparsePointAsync(file, reparse, None), Is.EqualTo(NtStatus.Success));
+        var item = await InodeAsync(file.Ino);
+        Assert.That((item.Mode.Value, item.Rdev.Value), Is.EqualTo((0x81b6U, 0U)));
+    }
+
     [Test]
     public async Task Device_CreatedWithOtherAttributes_IsRefused()
     {
         var (status, _) = await TryCreateAsync(
-            @"\tty", extendedAttributes: List(("$LXMOD", [0x21b6]), ("$LXDEV", [4, 64]), ("NOTE", [1])));
+            @"\tty", extendedAttributes: List(("$LXMOD", [0x21b6]), ("$LXDEV", [4, 64]), ("NOTE", [1])),
+            isAdministrator: true);
         Assert.That(status, Is.EqualTo(NtStatus.EasNotSupported));
         Assert.That(await ExistsAsync(@"\tty"), Is.EqualTo(NtStatus.ObjectNameNotFound));
     }
