@@ -86,8 +86,8 @@ internal readonly record struct LinuxAttributes(uint? Uid, uint? Gid, uint? Mode
     public bool NeedsPrivilege(uint type) => IsDevice(type) && (type, Device) is not (FileMode.CharDevice, 0);
 
     /// <summary>Computes the new mode of an inode.</summary>
-    /// <remarks>Any caller with FILE_WRITE_EA can set any owner. So this path never adds setuid or setgid bits to a
-    /// file, and clears them when the owner or group changes.</remarks>
+    /// <remarks>Any user can set any group, and any owner except root. So this path never adds setuid or setgid bits to
+    /// a file, and clears them when the owner or group changes.</remarks>
     /// <param name="item">The inode, with its new owner and group.</param>
     /// <param name="isOthers">Whether the owner or group changed.</param>
     public uint ModeOf(in InodeItem item, bool isOthers)

@@ -221,8 +221,8 @@ internal sealed class OpenFile
     /// file.</summary>
     public bool MayBeForAdministration => Stream is null && (Granted & ForAdministration) != 0;
 
-    private const AccessRights ForAdministration =
-        AccessRights.ReadData | AccessRights.WriteData | AccessRights.AppendData | AccessRights.WriteAttributes;
+    private const AccessRights ForAdministration = AccessRights.ReadData | AccessRights.WriteData
+        | AccessRights.AppendData | AccessRights.WriteAttributes | AccessRights.WriteOwner;
 
     /// <summary>The path by which WinFsp's driver knows it. Only renames on this node update it.</summary>
     public string Path { get; set; } = "";

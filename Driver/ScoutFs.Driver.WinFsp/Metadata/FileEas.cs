@@ -105,6 +105,15 @@ internal sealed class FileEas(FileSystem fs, CurrentIdMap ids, FileStats stats, 
             bool mayHaveAny = InodeAccess.IsRegular(item) || InodeAccess.IsDirectory(item);
             if (!mayHaveAny && (attributes.Count > 0 || linux == default))
                 return NtStatus.EasNotSupported;
+
+            // Linux programs trust the files of root, so only an administrator may give it one.
+            if (linux.Uid == 0 && item.Uid != 0U && !file.IsOfAdministrator)
+            {
+                if (attributes.Count == 0)
+                    return NtStatus.AccessDenied;
+                linux = linux with { Uid = null };
+            }
+
             (error, var names) = await _fs.ListXattrsAsync(file.Ino, cancellationToken);
             byte[] neededEas = [];
             if (error == FsError.None)

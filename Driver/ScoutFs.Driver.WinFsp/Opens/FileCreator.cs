@@ -77,6 +77,10 @@ internal sealed class FileCreator(
         status = LinuxAttributes.Take(list, out var linux);
         if (status != NtStatus.Success)
             return status;
+
+        // WSL's root user sends UID 0 with every create, so the descriptor's owner replaces it instead of an error.
+        if (linux.Uid == 0 && !creation.IsOfAdministrator)
+            linux = linux with { Uid = null };
         if (creation.Options.HasFlag(OpenOptions.HasNoEaKnowledge) && NeededEas.Update([], list) is not null)
             return NtStatus.AccessDenied;
         byte[] name = NameBuffers.Rent();

@@ -57,8 +57,35 @@ internal sealed class WinFspLinuxAttributeTests : WinFspFixture
         _ = await Fs.SetAttributesAsync(file.Ino, new AttributeChanges { Permissions = 0x9ed }, None);
         Assert.That(await SetAsync(file, ("$LXMOD", [0x89c0])), Is.EqualTo(NtStatus.Success));
         Assert.That((await OwnersAsync(file)).Mode, Is.EqualTo(0x89c0U), "it had that");
+        file.IsOfAdministrator = true;
         Assert.That(await SetAsync(file, ("$LXUID", [0]), ("$LXMOD", [0x89ff])), Is.EqualTo(NtStatus.Success));
         Assert.That(await OwnersAsync(file), Is.EqualTo((0U, 1002U, 0x81ffU)), "with another owner it loses them");
+    }
+
+    [TestCase(0U, false, 1001U)]
+    [TestCase(0U, true, 0U)]
+    [TestCase(1000U, false, 1000U)]
+    public async Task Owner_OfANewFile_IsRootOnlyForAnAdministrator(uint uid, bool isAdministrator, uint stored)
+    {
+        var (status, opened) = await TryCreateAsync(
+            @"\f", extendedAttributes: List(("$LXUID", [uid]), ("$LXGID", [7]), ("$LXMOD", [0x8ded])),
+            isAdministrator: isAdministrator);
+        Assert.That(status, Is.EqualTo(NtStatus.Success));
+        Assert.That(await OwnersAsync(opened.File), Is.EqualTo((stored, 7U, 0x81edU)));
+    }
+
+    [Test]
+    public async Task Owner_ChangedToRoot_NeedsAnAdministrator()
+    {
+        var file = await MakeOwnAsync(@"\f");
+        Assert.That(await SetAsync(file, ("$LXUID", [0])), Is.EqualTo(NtStatus.AccessDenied));
+        Assert.That(await SetAsync(file, ("$LXUID", [0]), ("NOTE", [1])), Is.EqualTo(NtStatus.Success), "a copy");
+        Assert.That((await OwnersAsync(file)).Uid, Is.EqualTo(1001U));
+        var elevated = await OpenAsync(@"\f", AccessRights.WriteOwner | AccessRights.WriteEa);
+        elevated.IsOfAdministrator = elevated.MayBeForAdministration;
+        Assert.That(await SetAsync(elevated, ("$LXUID", [0])), Is.EqualTo(NtStatus.Success));
+        Assert.That(await SetAsync(file, ("$LXUID", [0]), ("$LXGID", [7])), Is.EqualTo(NtStatus.Success), "no change");
+        Assert.That(await OwnersAsync(file), Is.EqualTo((0U, 7U, 0x81a4U)));
     }
 
     [Test]
