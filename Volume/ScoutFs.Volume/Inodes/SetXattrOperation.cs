@@ -51,7 +51,7 @@ public struct SetXattrOperation(
         if (!InodeAccess.Load(context, ino, LockMode.Write, out var inode, out var error))
             return false;
         Error = error == FsError.None ? CheckAcl(inode.Item) : error;
-        if (error == FsError.None && InodeAccess.IsRetained(inode.Item) && name.Span.StartsWith("user."u8))
+        if (error == FsError.None && InodeAccess.IsRetained(inode.Item) && IsProtectedByRetention(name.Span))
             Error = FsError.NotPermitted;
         if (Error != FsError.None)
             return true;
@@ -119,6 +119,10 @@ public struct SetXattrOperation(
         InodeAccess.Store(context, ref inode, changesData: false);
         return true;
     }
+
+    // The access ACL sets the mode, which chmod cannot change either.
+    private static bool IsProtectedByRetention(ReadOnlySpan<byte> name) =>
+        name.StartsWith("user."u8) || name.SequenceEqual(PosixAcl.AccessName);
 
     private static bool IsAcl(ReadOnlySpan<byte> name) =>
         name.SequenceEqual(PosixAcl.AccessName) || name.SequenceEqual(PosixAcl.DefaultName);

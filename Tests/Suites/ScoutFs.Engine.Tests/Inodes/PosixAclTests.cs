@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing.Nodes;
+using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Primitives;
@@ -78,6 +79,20 @@ internal sealed class PosixAclTests : MountedFixture
         Assert.That(await SetAsync(file, Access, Acl((1, 6, 0), (2, 1, 9), (4, 4, 0), (32, 4, 0))),
             Is.EqualTo(FsError.Invalid));
         Assert.That(await SetAsync(file, Access, Acl((1, 8, 0), (4, 4, 0), (32, 4, 0))), Is.EqualTo(FsError.Invalid));
+    }
+
+    [Test]
+    public async Task AccessAcl_OfARetainedFile_CannotBeSetOrRemoved()
+    {
+        ulong file = await CreateAsync("f");
+        byte[] acl = Acl((1, 6, 0), (2, 4, 9), (4, 0, 0), (16, 4, 0), (32, 0, 0));
+        Assert.That(await SetAsync(file, Access, acl), Is.EqualTo(FsError.None));
+        _ = await Fs.RestoreAsync(file, new ArchiveAttributes { IsRetained = true }, None);
+        Assert.That(
+            await SetAsync(file, Access, Acl((1, 7, 0), (4, 7, 0), (32, 7, 0))), Is.EqualTo(FsError.NotPermitted));
+        Assert.That(await SetAsync(file, Access, null), Is.EqualTo(FsError.NotPermitted));
+        Assert.That(await ModeAsync(file), Is.EqualTo(FileMode.Regular | 0x1a0U));
+        Assert.That((await Fs.GetXattrAsync(file, Access, None)).Value, Is.EqualTo(acl));
     }
 
     private static byte[] Acl(params (ushort Tag, ushort Perm, uint Id)[] entries)
