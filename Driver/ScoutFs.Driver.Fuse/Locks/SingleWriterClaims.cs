@@ -11,9 +11,9 @@ namespace ScoutFs.Driver.Fuse.Locks;
 
 /// <summary>Keeps byte-range locks on this node apart from Windows writers, which cannot see them, on the files that
 /// <see cref="SingleWriterPatterns"/> lists.</summary>
-/// <remarks>From its first lock until its RELEASE, an open file claims to write and denies nothing, so Linux nodes
-/// never conflict with each other. The claim does not begin with the open, because an archive agent must be able to
-/// open a file that a Windows application waits for. Thread-safe.</remarks>
+/// <remarks>From its first lock on a listed file until its RELEASE, an open file claims to write and denies nothing, so
+/// Linux nodes never conflict with each other. The claim does not begin with the open, because an archive agent must be
+/// able to open a file that a Windows application waits for. Thread-safe.</remarks>
 /// <param name="fs">The filesystem.</param>
 /// <param name="shares">Its share modes.</param>
 internal sealed class SingleWriterClaims(FileSystem fs, IShareModes shares)
@@ -26,9 +26,10 @@ internal sealed class SingleWriterClaims(FileSystem fs, IShareModes shares)
 
     private readonly SingleWriterCache _patterns = new(fs);
 
-    // Guarded by _mutex. By handle; a claim without bits marks a file that is not listed.
+    // Guarded by _mutex. By handle: the claims, and what each file without one was checked against.
     private readonly Lock _mutex = new();
     private readonly Dictionary<ulong, ShareClaim> _claims = [];
+    private readonly Dictionary<ulong, (SingleWriterPatterns Patterns, long LinkStamp)> _unlisted = [];
 
     /// <summary>Prepares an open file for a byte-range lock.</summary>
     /// <param name="ino">Inode number.</param>
@@ -40,11 +41,11 @@ internal sealed class SingleWriterClaims(FileSystem fs, IShareModes shares)
     {
         lock (_mutex)
         {
-            if (_claims.ContainsKey(handle))
+            if (_claims.ContainsKey(handle) || IsStillUnlisted(ino, handle))
                 return new(FsError.None);
         }
 
-        return ClaimFirstAsync(ino, handle, waits, interrupted);
+        return CheckAsync(ino, handle, waits, interrupted);
     }
 
     /// <summary>Handles the end of an open file.</summary>
@@ -52,19 +53,34 @@ internal sealed class SingleWriterClaims(FileSystem fs, IShareModes shares)
     {
         lock (_mutex)
         {
-            if (_claims.Remove(handle, out var claim) && claim.Bits != ShareBits.None)
+            _ = _unlisted.Remove(handle);
+            if (_claims.Remove(handle, out var claim))
                 shares.Release(claim);
         }
     }
 
-    private async ValueTask<FsError> ClaimFirstAsync(ulong ino, ulong handle, bool waits, CancellationToken interrupted)
+    private bool IsStillUnlisted(ulong ino, ulong handle) =>
+        _patterns.Find() is { } patterns && (patterns.Patterns.IsEmpty
+            || (_unlisted.TryGetValue(handle, out var known) && known == (patterns, fs.LinkStampOf(ino))));
+
+    private async ValueTask<FsError> CheckAsync(ulong ino, ulong handle, bool waits, CancellationToken interrupted)
     {
-        var links = new List<InodeLink>();
         var (error, patterns) = await _patterns.GetAsync(interrupted);
-        if (error == FsError.None && !patterns.Patterns.IsEmpty)
-            (error, _) = await fs.ListLinksAsync(ino, 0, 0, links, MaxNames, interrupted);
+        if (error != FsError.None || patterns.Patterns.IsEmpty)
+            return error;
+
+        // The patterns are read again whenever the mount has released any cluster lock, and are rarely different.
+        long linkStamp = fs.LinkStampOf(ino);
+        lock (_mutex)
+        {
+            if (IsStillUnlisted(ino, handle))
+                return FsError.None;
+        }
+
+        var links = new List<InodeLink>();
+        (error, _) = await fs.ListLinksAsync(ino, 0, 0, links, MaxNames, interrupted);
         bool isListed = links.Exists(link => patterns.Find(link.Name) is not null);
-        var claim = new ShareClaim(new ShareKey(ino), isListed ? ShareBits.Writes : ShareBits.None);
+        var claim = new ShareClaim(new ShareKey(ino), ShareBits.Writes);
         if (error == FsError.None && isListed)
             error = await AcquireAsync(claim, waits, interrupted);
         if (error != FsError.None)
@@ -73,7 +89,9 @@ internal sealed class SingleWriterClaims(FileSystem fs, IShareModes shares)
         // Another thread may have locked through the same open file.
         lock (_mutex)
         {
-            if (!_claims.TryAdd(handle, claim) && isListed)
+            if (!isListed)
+                _unlisted[handle] = (patterns, linkStamp);
+            else if (!_claims.TryAdd(handle, claim))
                 shares.Release(claim);
         }
 

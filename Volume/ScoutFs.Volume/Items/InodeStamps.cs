@@ -3,7 +3,7 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Volume.Items;
 
-/// <summary>Change stamps of inodes. While an inode's stamp stays the same, so do its item and entries.</summary>
+/// <summary>Change stamps of inodes. While an inode's stamp stays the same, so do the items that it covers.</summary>
 /// <remarks>Several inodes share each stamp. Changed under the mount lock, and read without it.</remarks>
 public sealed class InodeStamps
 {

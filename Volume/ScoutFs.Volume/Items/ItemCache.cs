@@ -86,6 +86,9 @@ public sealed class ItemCache
     /// <summary>Like <see cref="ChangeStamp"/>, for single inodes and their directory entries.</summary>
     public InodeStamps InodeStamps { get; } = new();
 
+    /// <summary>Like <see cref="ChangeStamp"/>, for the names of single inodes.</summary>
+    public InodeStamps LinkStamps { get; } = new();
+
     /// <summary>Advances <c>PathStamp</c>, because a directory has lost its name or had an xattr change that may affect
     /// path resolution.</summary>
     public void ChangePaths() => Volatile.Write(ref _pathStamp, _pathStamp + 1);
@@ -273,6 +276,7 @@ public sealed class ItemCache
         ChangePaths();
         NoteChange(start);
         InodeStamps.Advance(start, end);
+        LinkStamps.Advance(start, end);
         _counters.AddGated(Counter.ItemInvalidate);
         while (TryLocate(start, out var page, out int index) && page.Slots[index].Key <= end)
         {
@@ -436,6 +440,8 @@ public sealed class ItemCache
         Volatile.Write(ref _changeStamp, _changeStamp + 1);
         if (key is { Zone: KeyZone.Fs, Type: KeyType.Inode or KeyType.Dirent })
             InodeStamps.Advance(key.First);
+        else if (key is { Zone: KeyZone.Fs, Type: KeyType.LinkBackref })
+            LinkStamps.Advance(key.First);
     }
 
     private static void Step(ref ItemPage page, ref int index)

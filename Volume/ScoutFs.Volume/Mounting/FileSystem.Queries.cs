@@ -110,6 +110,10 @@ public sealed partial class FileSystem
         return (error, done.IsEnd);
     }
 
+    /// <summary>Returns a stamp that is unchanged as long as an inode has the links that were listed after it was
+    /// read. Never waits. Thread-safe.</summary>
+    public long LinkStampOf(ulong ino) => _runner.Items.LinkStamps.Of(ino);
+
     /// <summary>Finds a directory's parent and name from its first link backref.</summary>
     /// <returns>None; NotFound for the root and for unlinked inodes; Corrupt, Io.</returns>
     public ValueTask<(FsError Error, InodeLink Link)> GetParentAsync(
