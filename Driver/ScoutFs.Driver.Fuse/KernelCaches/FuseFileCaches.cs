@@ -315,7 +315,10 @@ internal sealed class FuseFileCaches : IPageCacheControl
         return FindWaiter(ino, hold.OnlyWritersBlock) == waiter ? HoldResult.Beside : HoldResult.Disturbed;
     }
 
-    private ulong FindWaiter(ulong ino, bool isWriter) => _deferred.FindWaiter(ino) is var waiter and not 0
+    /// <summary>Returns the ID of a wait on a file for a recall or for free space; 0 if there is none.</summary>
+    /// <param name="ino">Inode number.</param>
+    /// <param name="isWriter">True to find only a wait that blocks all other writers of the file.</param>
+    public ulong FindWaiter(ulong ino, bool isWriter) => _deferred.FindWaiter(ino) is var waiter and not 0
         ? waiter
         : _fs.FindWaiting(ino, isWriter);
 

@@ -23,6 +23,9 @@ internal sealed partial class FuseOperations
     private readonly PendingWriteOverlay _pendingWrites = new();
     private readonly InFlightWrites _inFlight = new();
 
+    /// <summary>Whether the writers of a file wait for a recall or for free space. Thread-safe.</summary>
+    public bool AreWritersWaiting(ulong ino) => _caches.FindWaiter(ino, isWriter: true) != 0;
+
     // A buffered READ of several pages is readahead, which must not wait for a recall: no process may need its data.
     private async ValueTask ReadAsync(FuseRequest request)
     {

@@ -22,6 +22,7 @@ internal sealed class FuseInterruptions
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly Func<ulong, FuseRequest?> _find;
+    private readonly Func<ulong, bool> _areWritersWaiting;
     private readonly Lock _mutex = new();
 
     // Guarded by _mutex: the requests to poll, each with the number of polls that did not find it.
@@ -30,7 +31,9 @@ internal sealed class FuseInterruptions
 
     /// <summary>Creates the tracker of a connection.</summary>
     /// <param name="find">Finds an in-flight request by its unique ID.</param>
-    public FuseInterruptions(Func<ulong, FuseRequest?> find) => _find = find;
+    /// <param name="areWritersWaiting">Whether the writers of an inode wait for a recall or for free space.</param>
+    public FuseInterruptions(Func<ulong, FuseRequest?> find, Func<ulong, bool> areWritersWaiting) =>
+        (_find, _areWritersWaiting) = (find, areWritersWaiting);
 
     /// <summary>Records that the caller of a request received a signal.</summary>
     public void Add(ulong unique)
@@ -130,12 +133,18 @@ internal sealed class FuseInterruptions
     }
 
     // Callers outside our PID namespace have PID 0 and cannot be checked. Any signal ends their wait for a recall,
-    // which may never come, so that they can be killed.
-    private static bool IsCallerDying(FuseRequest request)
+    // which may never come, or for space, so that they can be killed. An fsync is exempt, because applications take its
+    // failure for lost data.
+    private bool IsCallerDying(FuseRequest request)
     {
         uint thread = request.Header.Pid;
         if (thread == 0)
-            return request.IsRecalling;
+        {
+            return request.Header.Opcode is FuseOpcode.Write or FuseOpcode.SetAttr or FuseOpcode.Fallocate
+                ? _areWritersWaiting(request.Header.Node)
+                : request.IsRecalling;
+        }
+
         try
         {
             return IsDying(ReadStatus(thread));

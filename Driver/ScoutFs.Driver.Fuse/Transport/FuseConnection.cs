@@ -30,7 +30,7 @@ internal sealed partial class FuseConnection : IDisposable
         Device = device;
         Log = log;
         _operations = operations;
-        _operations.Interrupted = new FuseInterruptions(Find).Add;
+        _operations.Interrupted = new FuseInterruptions(Find, operations.AreWritersWaiting).Add;
         _operations.Deferred.Watchers = (Enter, Leave);
         _operations.ChangesLost = (ino, offset, bytes, error) =>
             LogLost(log, bytes, offset, ino, FsErrorTable.TextOf(error));

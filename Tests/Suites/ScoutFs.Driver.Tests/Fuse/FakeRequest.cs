@@ -10,6 +10,9 @@ internal sealed class FakeRequest : FuseRequest
 {
     private byte[] _reply = new byte[1 << 21];
 
+    /// <summary>The caller; 0 if it is in another PID namespace.</summary>
+    public uint Thread { get; init; } = (uint)Environment.ProcessId;
+
     /// <summary>The reply behind its header.</summary>
     public ReadOnlySpan<byte> ReplyPayload => _reply.AsSpan(0, ReplyBytes);
 
@@ -29,7 +32,7 @@ internal sealed class FakeRequest : FuseRequest
             Opcode = opcode,
             Unique = 2,
             Node = node,
-            Pid = (uint)Environment.ProcessId,
+            Pid = Thread,
         };
         byte[] bytes = new byte[Unsafe.SizeOf<T>()];
         MemoryMarshal.Write(bytes, arguments);

@@ -21,9 +21,9 @@ internal sealed class FuseInterruptionsTests
     public void Prepare() => _request = new FakeRequest();
 
     [Test]
-    public async Task Signal_OfACallerThatLives_EndsNothing([Values] bool isInOtherPidNamespace)
+    public async Task Signal_OfACallerThatLives_EndsNothing([Values] bool isInOtherPidNamespace, [Values] bool writes)
     {
-        Begin(isInOtherPidNamespace ? 0 : (uint)Environment.ProcessId);
+        Begin(isInOtherPidNamespace ? 0 : (uint)Environment.ProcessId, writes ? FuseOpcode.Write : FuseOpcode.Read);
         var lookedThrice = new TaskCompletionSource();
         int looks = 0;
         var interruptions = new FuseInterruptions(_ =>
@@ -31,7 +31,7 @@ internal sealed class FuseInterruptionsTests
             if (++looks == 3)
                 lookedThrice.SetResult();
             return _request;
-        });
+        }, _ => false);
         interruptions.Add(Unique);
         await lookedThrice.Task.WaitAsync(WaitTimeout);
         Assert.That(_request.Interrupted.IsCancellationRequested, Is.False);
@@ -42,7 +42,7 @@ internal sealed class FuseInterruptionsTests
     public async Task Signal_OfACallerThatIsGone_EndsItsRequest()
     {
         Begin(EndedThread);
-        new FuseInterruptions(Find).Add(Unique);
+        new FuseInterruptions(Find, _ => false).Add(Unique);
         await WaitForEndAsync();
     }
 
@@ -51,7 +51,7 @@ internal sealed class FuseInterruptionsTests
     {
         Begin(0);
         _request.IsRecalling = true;
-        new FuseInterruptions(Find).Add(Unique);
+        new FuseInterruptions(Find, _ => false).Add(Unique);
         await WaitForEndAsync();
     }
 
@@ -64,7 +64,7 @@ internal sealed class FuseInterruptionsTests
             var found = Find(unique);
             _ = looked.TrySetResult();
             return found;
-        });
+        }, _ => false);
         interruptions.Add(Unique);
         await looked.Task.WaitAsync(WaitTimeout);
         Begin(EndedThread);
@@ -85,8 +85,8 @@ internal sealed class FuseInterruptionsTests
         FuseInterruptions.IsSignaled(
             $"Name:\tx\nState:\t{state}\nSigPnd:\t{own:x16}\nShdPnd:\t{shared:x16}\nSigBlk:\t{blocked:x16}\n");
 
-    private void Begin(uint thread) =>
-        _request.Begin(new FuseInHeader { Opcode = FuseOpcode.Read, Unique = Unique, Pid = thread }, [], default);
+    private void Begin(uint thread, FuseOpcode opcode = FuseOpcode.Read) =>
+        _request.Begin(new FuseInHeader { Opcode = opcode, Unique = Unique, Pid = thread }, [], default);
 
     private FakeRequest? Find(ulong unique) => _request.Is(unique) ? _request : null;
 

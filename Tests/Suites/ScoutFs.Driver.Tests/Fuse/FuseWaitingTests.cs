@@ -258,6 +258,23 @@ internal sealed class FuseWaitingTests : MountedFixture
     }
 
     [Test]
+    public async Task Change_OfACallerInAnotherPidNamespace_EndsAtASignal([Values] bool truncates)
+    {
+        const int interrupted = 4;
+        var request = new FakeRequest { Thread = 0 };
+        _ = truncates
+            ? request.Ask(FuseOpcode.SetAttr, _ino, new FuseSetAttrIn { Valid = FuseSetAttrValid.Size, Size = 20000 })
+            : request.Ask(FuseOpcode.Write, _ino, new FuseWriteIn { Length = 100 }, new byte[100]);
+        var handling = _operations.HandleAsync(request).AsTask();
+        _ = await WaitersAsync(1);
+        new FuseInterruptions(_ => request, _operations.AreWritersWaiting).Add(request.Header.Unique);
+        await handling.WaitAsync(TimeSpan.FromSeconds(30));
+        Assert.That(request.Errno, Is.EqualTo(interrupted));
+        await StageAsync();
+        Assert.That(await ReadAsync(0, 4 * 4096), Is.EqualTo(_contents));
+    }
+
+    [Test]
     public async Task Attributes_SetToNothing_LoseSetId()
     {
         var set = new FuseSetAttrIn { Valid = FuseSetAttrValid.Mode, Mode = 0xdff };
