@@ -6,8 +6,10 @@
 
 using System;
 using System.IO;
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Threading.Tasks;
+using Microsoft.Win32.SafeHandles;
 using ScoutFs.Client;
 
 if (args.Length != 2)
@@ -17,7 +19,7 @@ if (args.Length != 2)
 }
 
 using var volume = await ScoutFsVolume.OpenAsync(args[0]);
-string archive = args[1];
+string archive = Path.GetFullPath(args[1]);
 string place = Path.Combine(archive, "place");
 string tag = XattrName.Tagged(XattrTags.Hidden | XattrTags.Searchable, "sample.copied");
 
@@ -38,8 +40,7 @@ await foreach (var batch in volume.ReadChangesAsync(ChangeKind.Contents, after))
         }
     }
 
-    await WriteAsync(place + ".new", new MemoryStream(Encoding.ASCII.GetBytes(batch.Next.ToString())));
-    File.Move(place + ".new", place, overwrite: true);
+    await WriteAsync(place, new MemoryStream(Encoding.ASCII.GetBytes(batch.Next.ToString())));
 }
 
 return 0;
@@ -58,14 +59,50 @@ async Task CopyAsync(ulong ino)
     Console.WriteLine($"{file.Version} {file.Size}");
 }
 
-// Returns once the data is durable. Blocks must not be released before that.
+// Returns once the data and the name are durable. Blocks must not be released before that.
 static async Task WriteAsync(string path, Stream contents)
 {
     // Other users must not read the copy. On Windows it inherits the ACL of the archive directory.
     var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
     if (!OperatingSystem.IsWindows())
         options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-    await using var file = new FileStream(path, options);
-    await contents.CopyToAsync(file);
-    file.Flush(flushToDisk: true);
+    await using (var file = new FileStream(path + ".new", options))
+    {
+        await contents.CopyToAsync(file);
+        file.Flush(flushToDisk: true);
+    }
+
+    // .NET has no call that makes a name durable. Windows writes the rename through; Linux flushes the directory.
+    const uint ReplaceAndWriteThrough = 0x1 | 0x8;
+    if (OperatingSystem.IsWindows())
+    {
+        Require(MoveFile(path + ".new", path, ReplaceAndWriteThrough) != 0);
+        return;
+    }
+
+    File.Move(path + ".new", path, overwrite: true);
+    int descriptor = Open(Encoding.UTF8.GetBytes(Path.GetDirectoryName(path) + '\0'), flags: 0);
+    Require(descriptor >= 0);
+    using var directory = new SafeFileHandle(descriptor, ownsHandle: true);
+    Require(Sync(descriptor) == 0);
+
+    void Require(bool isDone)
+    {
+        if (isDone)
+            return;
+        string reason = Marshal.GetLastPInvokeErrorMessage().TrimEnd('.', '\r', '\n');
+        throw new IOException($"Cannot make {path} durable: {reason}. Check the archive's disk, and run this again.");
+    }
 }
+
+[DllImport("kernel32", EntryPoint = "MoveFileExW", CharSet = CharSet.Unicode, SetLastError = true)]
+[DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
+static extern int MoveFile(string from, string to, uint flags);
+
+[DllImport("libc", EntryPoint = "open", SetLastError = true)]
+[DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+static extern int Open(byte[] path, int flags);
+
+[DllImport("libc", EntryPoint = "fsync", SetLastError = true)]
+[DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+static extern int Sync(int descriptor);

@@ -51,6 +51,21 @@ internal sealed class SampleTests
         }
     }
 
+    [Test]
+    [Platform("Linux")]
+    public async Task CopyChanges_DirectoryCannotBeFlushed_ReleasesNothing(CancellationToken cancellationToken)
+    {
+        using var volume = await SharedMount.OpenAsync();
+        var (_, ino) = await SharedMount.MakeFileAsync(volume, "unflushed", new byte[4096]);
+        using var sample = Programs.Start(
+            "strace", "-fqq", "-P", _archive.FullName, "-e", "trace=fsync", "-e", "inject=fsync:error=EIO",
+            PathOf("CopyChanges"), volume.MountPoint, _archive.FullName);
+        var errors = sample.StandardError.ReadToEndAsync(cancellationToken);
+        Assert.That(await sample.StandardOutput.ReadToEndAsync(cancellationToken), Is.Empty);
+        Assert.That(await errors, Does.Contain("Input/output error. Check the archive's disk"));
+        Assert.That((await volume.GetFileAsync(ino, cancellationToken)).OfflineBytes, Is.Zero);
+    }
+
     private static string PathOf(string sample) =>
         Path.Combine(Programs.Artifacts, sample, Programs.Configuration, sample);
 
