@@ -196,7 +196,14 @@ grep 'Set FSID' output.log
 FSID=$(basename "${large%/contents/*}")
 sed 's/.*/  \L&\r/' /mnt/usb/vault.key.*.recovery | iconv -t UTF-16 >edited
 cp edited /mnt/usb/vault.key.*.recovery
+
+# A deletion counts unless an expiry cancels it, as after a snapshot rollback.
+part=/backup/vault/volumes/$FSID/catalogue/deletions deleted=$(stat -c %i /mnt/new/marked/marker-name-8)
+printf '{"ino":%s,"seq":999999999,"time":1,"%s":true}\n' "$deleted" gone \
+  "$(stat -c %i /mnt/new/large)" gone "$(stat -c %i /mnt/new/large)" expired | age -e -i store.key -o "$part"
 manual how-to/encrypt-a-store "Recover files without the archiver"
+rm "$part"
+[ ! -e "recovered/$deleted" ]
 for name in large sparse marked/marker-name-7; do cmp "expected/$name" "recovered/$(stat -c %i "/mnt/new/$name")"; done
 open "$(ls -S /backup/vault/volumes/*/contents/tar/* | head -n 1)" | tar -xO marked/marker-name-7 | grep marker-text-7
 
