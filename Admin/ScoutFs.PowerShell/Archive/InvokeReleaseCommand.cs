@@ -13,9 +13,12 @@ namespace ScoutFs.PowerShell.Archive;
     + "the data is lost.")]
 [Example(
     @"$file = Get-ScoutFsFile S:\film.mov; Copy-Item S:\film.mov T:\film.copy -ErrorAction Stop; "
+    + @"$now = Get-ScoutFsFile S:\film.mov; "
+    + "if ($now.Ino -ne $file.Ino -or $now.LastChangeTime -ne $file.LastChangeTime) "
+    + "{ throw 'The file was changed or renamed during the copy. Copy it again.' }; "
     + @"try { $copy = [IO.File]::OpenWrite(""T:\film.copy""); $copy.Flush($true); $file | Invoke-ScoutFsRelease } "
     + "finally { $copy.Dispose() }",
-    "Read the version before copying, so that nothing is released if the file changes, and make the copy durable")]
+    "Release only if the file was neither changed nor renamed during the copy, and the copy is durable")]
 public sealed class InvokeReleaseCommand : FileVersionCmdlet
 {
     private const int BlockBytes = 4096;

@@ -126,6 +126,32 @@ internal sealed class ArchiveTests
     }
 
     [Test]
+    public void Agent_OfTheManual_ReleasesOnlyAFileThatKeptItsPath([Values] bool isSwapped)
+    {
+        Sync(Write("other", 10));
+        _ = _shell.Run("Get-ScoutFsInode -Index Data | ForEach-Object { $last = $_.Place }");
+        string path = Write($"agent-{isSwapped}", 10);
+        Sync(path);
+        _shell.Set("path", path);
+        string page = File.ReadAllText(Path.Combine(Shell.Repository, "docs/how-to/use-powershell.md"));
+        string agent = page.Split("## Script an archive agent")[1].Split("```")[1]["powershell".Length..]
+            .Replace(@"T:\", "$mount/../", StringComparison.Ordinal);
+        const string Swap = """
+            function Copy-Item {
+                Move-Item $path "$path.away"; Move-Item $mount/other $path
+                Microsoft.PowerShell.Management\Copy-Item @args
+                Move-Item $path $mount/other; Move-Item "$path.away" $path
+            }
+            """;
+        if (isSwapped)
+            Assert.That(_shell.RunFailing($"& {{ {Swap} {agent} }}").ToString(), Does.Contain("during the copy"));
+        else
+            _ = _shell.Run($"& {{ {agent} }}");
+        dynamic file = _shell.Run("Get-ScoutFsFile $path").Single();
+        Assert.That(file.OfflineBytes, Is.EqualTo(isSwapped ? 0 : 4096));
+    }
+
+    [Test]
     public async Task Release_OnAVolumeThatMayHaveLinuxNodes_Warns()
     {
         _shell.Set("path", Write("linux-readers", 10));

@@ -5784,8 +5784,8 @@
     <command:returnValues />
     <command:examples>
       <command:example>
-        <maml:title>Example 1: Read the version before copying, so that nothing is released if the file changes, and make the copy durable</maml:title>
-        <dev:code>$file = Get-ScoutFsFile S:\film.mov; Copy-Item S:\film.mov T:\film.copy -ErrorAction Stop; try { $copy = [IO.File]::OpenWrite("T:\film.copy"); $copy.Flush($true); $file | Invoke-ScoutFsRelease } finally { $copy.Dispose() }</dev:code>
+        <maml:title>Example 1: Release only if the file was neither changed nor renamed during the copy, and the copy is durable</maml:title>
+        <dev:code>$file = Get-ScoutFsFile S:\film.mov; Copy-Item S:\film.mov T:\film.copy -ErrorAction Stop; $now = Get-ScoutFsFile S:\film.mov; if ($now.Ino -ne $file.Ino -or $now.LastChangeTime -ne $file.LastChangeTime) { throw 'The file was changed or renamed during the copy. Copy it again.' }; try { $copy = [IO.File]::OpenWrite("T:\film.copy"); $copy.Flush($true); $file | Invoke-ScoutFsRelease } finally { $copy.Dispose() }</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
