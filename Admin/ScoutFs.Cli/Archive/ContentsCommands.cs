@@ -35,6 +35,8 @@ internal static class ContentsCommands
             "Frees the blocks of an archived file and marks them offline.",
             new CliExample("release -V 5 /mnt/archive/film", "Release the whole file; reads block until it is staged"));
         command.Notes.Add(VersionNote);
+        command.Notes.Add(
+            "As in Linux scoutfs, an empty range, such as that of an empty file, succeeds with any VERSION.");
         var (version, offset, length) = AddRange(command, "[default: 0]", "[default: to the end of the file]");
         var file = command.AddOperand("FILE", "A file of a mounted volume.");
         command.OnRun(async (parse, console, cancellationToken) =>
