@@ -1,10 +1,12 @@
 using System;
 using System.ComponentModel;
 using System.Diagnostics;
+using System.IO;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
+using ScoutFs.Platform.Permissions;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Supervision;
@@ -13,7 +15,7 @@ namespace ScoutFs.Service.Supervision;
 /// </summary>
 /// <remarks>The node runs it, so the Windows service and the systemd unit behave alike. The archiver exits when its
 /// standard input closes, and limits the time for that itself. The node never kills it, because a tape drive would stay
-/// reserved.</remarks>
+/// reserved. An administrator stops it by creating the stop file: the configuration's path with ".stop".</remarks>
 /// <param name="program">Path of the archiver.</param>
 /// <param name="configuration">The archiver's configuration file.</param>
 /// <param name="time">Clock.</param>
@@ -26,6 +28,11 @@ internal sealed class ArchiverSupervisor(string program, string configuration, T
     // The host ends the archiver after the node. This much is left of the service's preshutdown timeout.
     private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(20);
 
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
+
+    private readonly string _stopFile = configuration + ".stop";
+    private string? _loggedRefusal;
+
     /// <summary>Canceled if the host shuts down.</summary>
     public CancellationToken HostShutdown { get; init; }
 
@@ -33,11 +40,13 @@ internal sealed class ArchiverSupervisor(string program, string configuration, T
     public async Task RunAsync(CancellationToken stop)
     {
         var backoff = new RestartBackoff(time);
-        while (true)
+        while (await WaitWhileStoppedAsync(stop))
         {
-            string reason = await RunOnceAsync(stop);
+            string? reason = await RunOnceAsync(stop);
             if (stop.IsCancellationRequested)
                 return;
+            if (reason is null)
+                continue;
             var delay = backoff.Next();
             log.ArchiverFailed(delay, reason);
             if (!await time.DelayAsync(delay, stop))
@@ -45,7 +54,46 @@ internal sealed class ArchiverSupervisor(string program, string configuration, T
         }
     }
 
-    private async Task<string> RunOnceAsync(CancellationToken stop)
+    // Returns false if the volume was unmounted first.
+    private async Task<bool> WaitWhileStoppedAsync(CancellationToken stop)
+    {
+        if (!HasStopFile())
+            return true;
+        log.ArchiverStopped(_stopFile);
+        while (HasStopFile())
+        {
+            if (!await time.DelayAsync(PollInterval, stop))
+                return false;
+        }
+
+        log.ArchiverResumed(_stopFile);
+        return true;
+    }
+
+    // The configuration may be in a folder where any user can create files, such as C:\ProgramData.
+    private bool HasStopFile()
+    {
+        if (!File.Exists(_stopFile))
+        {
+            _loggedRefusal = null;
+            return false;
+        }
+
+        try
+        {
+            TrustedPaths.Require(_stopFile, "stop file");
+            return true;
+        }
+        catch (UntrustedPathException exception)
+        {
+            if (_loggedRefusal != exception.Message)
+                log.ArchiverStopRefused(_loggedRefusal = exception.Message);
+            return false;
+        }
+    }
+
+    // Returns why the archiver failed; null if it was asked to stop.
+    private async Task<string?> RunOnceAsync(CancellationToken stop)
     {
         using var process = new Process();
         process.StartInfo = new ProcessStartInfo(program, ["run", "--config", configuration, "--until-eof"])
@@ -76,13 +124,28 @@ internal sealed class ArchiverSupervisor(string program, string configuration, T
         process.BeginErrorReadLine();
         try
         {
-            await process.WaitForExitAsync(stop);
-            return $"It exited with status {process.ExitCode}. {lastLine}";
+            var exit = process.WaitForExitAsync(stop);
+            while (!exit.IsCompleted && !HasStopFile())
+            {
+                await exit.WaitAsync(PollInterval, time, CancellationToken.None)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
+            bool isAsked = !exit.IsCompleted;
+            if (isAsked)
+            {
+                log.ArchiverStopping(process.Id, _stopFile);
+                process.StandardInput.Close();
+            }
+
+            // No timeout: the next archiver must not start before this one has released its drives.
+            await exit;
+            return isAsked ? null : $"It exited with status {process.ExitCode}. {lastLine}";
         }
         catch (OperationCanceledException)
         {
             await StopAsync(process);
-            return "";
+            return null;
         }
 
         void LogLine(object sender, DataReceivedEventArgs line)

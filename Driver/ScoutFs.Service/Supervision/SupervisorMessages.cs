@@ -37,6 +37,18 @@ internal static partial class SupervisorMessages
         "scoutfs-archiver (PID {ProcessId}) still waits for a tape drive or a store, and exits within five minutes")]
     public static partial void ArchiverLingers(this ILogger log, int processId);
 
+    [LoggerMessage(2027, LogLevel.Information, "Stopping scoutfs-archiver (PID {ProcessId}), because {Path} exists")]
+    public static partial void ArchiverStopping(this ILogger log, int processId, string path);
+
+    [LoggerMessage(2136, LogLevel.Warning, "scoutfs-archiver is stopped. Delete {Path} to start it")]
+    public static partial void ArchiverStopped(this ILogger log, string path);
+
+    [LoggerMessage(2028, LogLevel.Information, "Starting scoutfs-archiver, because {Path} no longer stops it")]
+    public static partial void ArchiverResumed(this ILogger log, string path);
+
+    [LoggerMessage(2137, LogLevel.Warning, "The stop file of scoutfs-archiver is ignored. {Reason}")]
+    public static partial void ArchiverStopRefused(this ILogger log, string reason);
+
     [LoggerMessage(
         2134,
         LogLevel.Warning,

@@ -61,6 +61,56 @@ public sealed class ArchiverSupervisorTests
         Assert.That(log.Lines, Has.Exactly(1).Contains("still waits for a tape drive"));
     }
 
+    [Test]
+    public async Task Run_WhileTheStopFileExists_KeepsTheArchiverStopped(CancellationToken cancellationToken)
+    {
+        WriteProgram(
+            "echo Began.\ncat\ntimeout 30 sh -c \"until [ -e '$0.idle' ]; do sleep 0.01; done\"\necho Ended.");
+        var (log, time, stopFile) = (new ListLog(), new SteppedTime(), $"{Program}.json.stop");
+        using var stop = new CancellationTokenSource();
+        await File.WriteAllTextAsync(stopFile, "", cancellationToken);
+        var running = new ArchiverSupervisor(Program, $"{Program}.json", time, log).RunAsync(stop.Token);
+        Assert.That(log.Lines, Has.Exactly(1).Contains($"is stopped. Delete {stopFile}"));
+        File.Delete(stopFile);
+        await ReachAsync("Began.", 1);
+
+        // A restart waits for the tape drives of the old process.
+        await File.WriteAllTextAsync(stopFile, "", cancellationToken);
+        await ReachAsync("Stopping scoutfs-archiver", 1);
+        File.Delete(stopFile);
+        time.Advance(TimeSpan.FromMinutes(4));
+        await File.WriteAllTextAsync($"{Program}.idle", "", cancellationToken);
+        await ReachAsync("Began.", 2);
+
+        await File.WriteAllTextAsync(stopFile, "", cancellationToken);
+        await ReachAsync("is stopped", 2);
+        time.Advance(TimeSpan.FromHours(1));
+        await stop.CancelAsync();
+        await running.WaitAsync(cancellationToken);
+        string[] output = [.. log.Lines.Where(static line => line.Contains("scoutfs-archiver: "))];
+        Assert.That(output.Select(static line => line[^6..]), Is.EqualTo(["Began.", "Ended.", "Began.", "Ended."]));
+        Assert.That(log.Lines, Has.None.Contains("restarting"));
+
+        Task ReachAsync(string text, int count) =>
+            time.StepUntilAsync(() => log.Lines.Count(line => line.Contains(text)) == count, cancellationToken);
+    }
+
+    [Test]
+    public async Task Run_StopFileThatOthersControl_IsIgnored(CancellationToken cancellationToken)
+    {
+        Assume.That(Environment.IsPrivilegedProcess);
+        WriteProgram("echo Began.\nexec cat");
+        var (log, time, stopFile) = (new ListLog(), new SteppedTime(), $"{Program}.json.stop");
+        await File.WriteAllTextAsync(stopFile, "", cancellationToken);
+        File.SetUnixFileMode(stopFile, UnixFileMode.OtherWrite);
+        using var stop = new CancellationTokenSource();
+        var running = new ArchiverSupervisor(Program, $"{Program}.json", time, log).RunAsync(stop.Token);
+        await time.StepUntilAsync(() => log.Lines.Any(static line => line.Contains("Began.")), cancellationToken);
+        await stop.CancelAsync();
+        await running.WaitAsync(cancellationToken);
+        Assert.That(log.Lines, Has.Exactly(1).Contains("is ignored"));
+    }
+
     private void WriteProgram(string script)
     {
         File.WriteAllText(Program, $"#!/bin/sh\n{script}\n");

@@ -40,7 +40,8 @@ internal sealed class ReferencePageTests
             + "address needs [TLS and authentication](../how-to/monitor.md#scrape-from-another-host).", null),
         ("volumes.NAME.archiver", "Absolute path of an [archiver configuration](archiver-configuration.md). The daemon "
             + "runs the archiver under its own account while the volume is mounted, restarts it when it exits, and "
-            + "logs its output.", null),
+            + "logs its output. A file with this path plus `.stop` "
+            + "[stops it](../how-to/manage-archivers.md#stop-an-archiver).", null),
     ];
 
     private static readonly string[] EverydayKeys =
