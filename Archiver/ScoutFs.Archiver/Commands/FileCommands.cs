@@ -18,7 +18,7 @@ internal static class FileCommands
             host,
             "archive",
             "archived",
-            "Copies files to all stores now.",
+            "Copies files now to all stores that their rules allow.",
             verb: null,
             FileOperations.MakeArchivingAsync);
 

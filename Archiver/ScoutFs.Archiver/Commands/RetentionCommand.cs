@@ -25,7 +25,7 @@ internal static class RetentionCommand
             host,
             "retention",
             "Shows or changes how long the archive keeps deleted and overwritten data, for all of its volumes. Only "
-            + "this command shortens the period. It lists and logs what the next cleaning then deletes.");
+            + "this command shortens a period that was set. It lists and logs what the next cleaning then deletes.");
         _ = command.AddConfig();
         var days = command.AddValue<int?>(
             "--keep-days", "DAYS", "The new period. For a deleted file, it begins with the next cleaning.");

@@ -86,9 +86,10 @@ internal static class DriveOptions
         },
         List(
             "never_recall", (drive, value) => drive with { NeverRecallingPrograms = value },
-            drive => drive.NeverRecallingPrograms, "programs that never trigger a recall") with
+            drive => drive.NeverRecallingPrograms, "programs whose reads of offline data fail") with
         {
-            Meaning = "programs that never trigger a recall, such as virus scanners; the default applies on Windows",
+            Meaning = "programs whose reads of offline data fail, such as virus scanners; the default applies on "
+                + "Windows",
             IsChangeable = true,
             IsOfFrontEnd = true,
         },

@@ -23,7 +23,8 @@ internal static class NodeOptionTable
         NodeOption.Flag(
             "acl", options => options with { HasAcl = true }, options => options.HasAcl, "enables POSIX ACLs"),
         NodeOption.Flag(
-            "noacl", options => options with { HasAcl = false }, options => !options.HasAcl, "disables POSIX ACLs"),
+            "noacl", options => options with { HasAcl = false }, options => !options.HasAcl,
+            "disables POSIX ACLs; a file's group then gets the ACL's mask, and Windows deny entries do not apply"),
         NodeOption.Flag(
             "cluster", options => options with { IsCluster = true }, options => options.IsCluster,
             "cluster mode: other nodes may mount the volume at the same time; every node needs this option"),
@@ -180,7 +181,7 @@ internal static class NodeOptionTable
             "memory_mib", 640, 1 << 20,
             (options, value) => options.WithMemory((int)value),
             options => (ulong)options.MemoryMib,
-            "memory limit of the daemon; also sets the other _mib options, which override it if given later"),
+            "soft memory limit of the daemon; also sets the other _mib options, which override it if given later"),
         NodeOption.Number(
             "item_cache_mib", 1, 1 << 20,
             (options, value) => options.WithEngine(engine => engine with { ItemCacheBytes = (long)value * Mebibyte }),
@@ -205,7 +206,8 @@ internal static class NodeOptionTable
             "request_timeout_s", 0, 65_535,
             (options, value) => options with { RequestTimeoutSec = (int)value },
             options => (ulong)options.RequestTimeoutSec,
-            "FUSE request timeout, after which the kernel aborts the mount; 0: use fs.fuse.max_request_timeout"),
+            "FUSE request timeout, after which the kernel aborts the mount; 0: fs.fuse.max_request_timeout, or 18 "
+            + "hours if only fs.fuse.default_request_timeout is set"),
         NodeOption.Number(
             "atime_refresh_s", 1, 86_400,
             (options, value) => options with { UnseenReadsSec = (int)value },

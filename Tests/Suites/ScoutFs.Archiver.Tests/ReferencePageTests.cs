@@ -20,10 +20,12 @@ internal sealed partial class ReferencePageTests
         {
           "volume": "v",
           "store": { "s3": { "bucket": "one" }, "azure": { "auth": "key", "tier": "hot" },
-                     "tape": { "drives": ["one"], "delaySeconds": 1 } },
+                     "tape": { "drives": ["one"], "delaySeconds": 1, "maxWriters": 1, "verifyDays": 1,
+                               "keepDriveKeys": false } },
           "stores": [ { "name": "two", "cold": false, "s3": { "bucket": "two" },
                         "azure": { "auth": "key", "tier": "hot" },
-                        "tape": { "drives": ["two"], "delaySeconds": 1 } } ],
+                        "tape": { "drives": ["two"], "delaySeconds": 1, "maxWriters": 1, "verifyDays": 1,
+                                  "keepDriveKeys": false } } ],
           "policies": [ { "path": "/", "release": true, "minAgeHours": 1 } ]
         }
         """;
@@ -75,8 +77,10 @@ internal sealed partial class ReferencePageTests
         ("release.stopPercent", "Usage at which releasing stops; at most `startPercent`.", null),
         ("release.emergencyPercent", "Usage from which `minAgeHours` is ignored if no other file can be released. "
             + "0: never.", null),
-        ("release.minAgeHours", "Files that were written, read or recalled more recently stay online.", null),
-        ("release.minSize", "Smaller files stay online.", null),
+        ("release.minAgeHours", "Files that were written, read or recalled more recently stay online, except in an "
+            + "emergency, or if a rule's age or the `release` command releases them.", null),
+        ("release.minSize", "Smaller files stay online, unless a rule's age or the `release` command releases them.",
+            null),
         ("release.keepFirst", "This much at the start of each file stays online, such as `128K`.", null),
         ("release.order", "Which files are released first: the least recently used, or the largest.", null),
         ("release.copies", "Number of stores that must have a verified copy before a release, or `all`.", null),
@@ -84,20 +88,22 @@ internal sealed partial class ReferencePageTests
         ("release.linuxReadersServed", "Releases files even if kernel-module nodes run no forwarder. Set it only if "
             + "another agent stages files for those nodes.", null),
         ("policies[].path", "Directory that the policy applies to, from the root of the volume.", "required"),
-        ("policies[].release", "`false` keeps the files below the directory online.", "inherited"),
+        ("policies[].release", "`false` keeps the files below the directory online, unless a more specific policy or "
+            + "rule overrides it.", "inherited"),
         ("policies[].copies", "Overrides `release.copies`.", "inherited"),
         ("policies[].stores", "Overrides `release.stores`.", "inherited"),
         ("policies[].minAgeHours", "Overrides `release.minAgeHours`.", "inherited"),
         ("policies[].minSize", "Overrides `release.minSize`.", "inherited"),
         ("policies[].keepFirst", "Overrides `release.keepFirst`.", "inherited"),
-        ("recall.parallel", "Number of concurrent recalls. Unless it is set, it grows with the latency.", null),
+        ("recall.parallel", "Number of concurrent recalls. Unless it is set, it grows with the latency for commands "
+            + "and folder readahead.", null),
         ("recall.perProgram", "Number of concurrent recalls for one application.", null),
         ("recall.first", "Names of applications that are served before all others.", null),
         ("recall.last", "Names of applications that are served after all others.", null),
-        ("scrub.everyHours", "Interval between the starts of background scrubs, which verify all copies. 0: never.",
-            null),
-        ("scrub.bandwidth", "Bytes per second that a scrub reads from all stores and the volume together. 0: "
-            + "unlimited.", null),
+        ("scrub.everyHours", "Interval between the starts of background scrubs, which verify all copies that need "
+            + "no restore or tape. 0: never.", null),
+        ("scrub.bandwidth", "Bytes per second that each archiver's scrub reads from all stores and the volume "
+            + "together. 0: unlimited.", null),
         ("scrub.online", "The scrub also compares online files with the checksums of their copies.", null),
         ("clean.everyHours", "Interval at which `run` deletes expired copies. 0: never.", null),
         ("clean.keepDays", "The least time that copies of deleted or overwritten data stay. The first value replaces "
