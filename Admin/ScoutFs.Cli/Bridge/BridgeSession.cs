@@ -11,8 +11,10 @@ using Grpc.Core;
 using ScoutFs.AdminApi;
 using ScoutFs.Cli.Archive;
 using ScoutFs.Cli.Archive.Calls;
+using ScoutFs.Cli.Clusters;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Bridge;
@@ -152,6 +154,9 @@ internal sealed class BridgeSession : IDisposable
             Answer(answer, mountPoint, message["ino"]);
         if (name == "Release" && await NodeArchiveFile.MayHaveLinuxNodesAsync(node.Archive, cancellationToken))
             _output.Note(ContentsCommands.LinuxReadersWarning);
+        if (name == "ChangeCluster"
+            && ClusterChange.Parser.ParseJson(message.ToJsonString()) is { Kind: ChangeKind.Revoke, IsUndo: false } one)
+            _output.Note(ClusterChangeCommands.RevokeWarning(one.Subject));
     }
 
     private async Task RunArchiverAsync(IEnumerable<string> words, CancellationToken cancellationToken)

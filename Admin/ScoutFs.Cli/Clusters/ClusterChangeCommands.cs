@@ -17,6 +17,12 @@ internal static class ClusterChangeCommands
     private const string Address = "IPv4 address of the slot, optionally with :PORT.";
     private const string UnmountFirst = "Unmount the volume on that node first, or wait until it is fenced.";
 
+    /// <summary>The warning after a revocation. The node refuses the name of a mounted host and knows no others, so it
+    /// cannot tell a misspelled name from a correct one.</summary>
+    public static string RevokeWarning(string name) =>
+        $"no mounted node has the name \"{name}\", so it is unchecked, and a misspelled name revokes nothing. Compare "
+        + "it with the CN in that host's node.crt: \"openssl x509 -noout -subject -in FILE\" or \"certutil FILE\".";
+
     /// <summary>Creates the commands.</summary>
     public static IEnumerable<CliCommand> Create() =>
     [
@@ -173,6 +179,8 @@ internal static class ClusterChangeCommands
             using var node = await StatusCommand.ConnectAsync(mountPoint, cancellationToken);
             foreach (string line in (await node.ChangeClusterAsync(change, cancellationToken)).Text.Split('\n'))
                 console.Print(line);
+            if (change is { Kind: ChangeKind.Revoke, IsUndo: false })
+                console.Note($"warning: {RevokeWarning(change.Subject)}");
             return 0;
         });
         return command;
