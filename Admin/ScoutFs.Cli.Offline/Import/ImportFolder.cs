@@ -93,7 +93,7 @@ internal abstract class ImportFile(SafeFileHandle handle, string path) : IDispos
         {
             while (done < target.Length)
             {
-                int got = ReadSome(target[done..], (long)offsetBytes + done);
+                int got = RandomAccess.Read(Handle, target[done..], (long)offsetBytes + done);
                 if (got == 0)
                     break;
                 done += got;
@@ -121,8 +121,4 @@ internal abstract class ImportFile(SafeFileHandle handle, string path) : IDispos
         Handle.Dispose();
         GC.SuppressFinalize(this);
     }
-
-    /// <summary>Reads once at an offset, and returns 0 at EOF.</summary>
-    protected virtual int ReadSome(Span<byte> target, long offsetBytes) =>
-        RandomAccess.Read(Handle, target, offsetBytes);
 }

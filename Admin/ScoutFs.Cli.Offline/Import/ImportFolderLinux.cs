@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.IO;
 using System.Runtime.InteropServices;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
@@ -128,8 +127,24 @@ internal sealed class ImportFolderLinux : ImportFolder
     }
 
     /// <inheritdoc/>
-    public override ImportFile OpenFile(byte[] name) =>
-        new OpenFileLinux(OpenAt(name, ImportNative.OpenNonBlocking), PathOf(name));
+    public override ImportFile OpenFile(byte[] name)
+    {
+        // A FIFO that has replaced the file must not block the open or a read, so it keeps O_NONBLOCK. A regular file
+        // must lose it, or RandomAccess ignores the offset and reads at the file position, which FindData moves.
+        var handle = OpenAt(name, ImportNative.OpenNonBlocking);
+        var file = new OpenFileLinux(handle, PathOf(name));
+        try
+        {
+            if (file.Describe().Type == FileMode.Regular && !ImportNative.ClearNonBlocking(handle))
+                throw Failure("open", PathOf(name));
+            return file;
+        }
+        catch
+        {
+            file.Dispose();
+            throw;
+        }
+    }
 
     /// <inheritdoc/>
     public override byte[] ReadLink(byte[] name) => ReadLink(_handle, Terminated(name), PathOf(name));
@@ -276,21 +291,6 @@ internal sealed class ImportFolderLinux : ImportFolder
         }
 
         public override List<ImportXattr> ReadXattrs() => Xattrs(Handle, null, FilePath);
-
-        // With O_NONBLOCK, RandomAccess ignores the offset and reads at the file position, which FindData moves.
-        protected override int ReadSome(Span<byte> target, long offsetBytes)
-        {
-            while (true)
-            {
-                if (Libc.ReadAt(Handle, target, target.Length, offsetBytes) is >= 0 and var count)
-                    return (int)count;
-                int number = Marshal.GetLastPInvokeError();
-                if (number == ImportNative.ErrorNotSeekable)
-                    return base.ReadSome(target, offsetBytes);
-                if (number != ImportNative.ErrorInterrupted)
-                    throw new IOException(Marshal.GetPInvokeErrorMessage(number), number);
-            }
-        }
     }
 
     private static Timespec ToTimespec(StatxTimestamp time) =>

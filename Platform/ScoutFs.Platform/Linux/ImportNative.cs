@@ -28,14 +28,8 @@ public static class ImportNative
     /// <summary>SEEK_HOLE.</summary>
     public const int SeekHole = 4;
 
-    /// <summary>EINTR.</summary>
-    public const int ErrorInterrupted = 4;
-
     /// <summary>ENXIO: SEEK_DATA found no more data.</summary>
     public const int ErrorNoAddress = 6;
-
-    /// <summary>ESPIPE: the file has no offsets.</summary>
-    public const int ErrorNotSeekable = 29;
 
     /// <summary>ERANGE: the buffer is too small.</summary>
     public const int ErrorRange = 34;
@@ -50,6 +44,15 @@ public static class ImportNative
     public const int EntryNameOffset = 19;
 
     private const string Library = "libc";
+
+    /// <summary>Clears O_NONBLOCK, and keeps the other flags of an open file.</summary>
+    /// <returns>False if it failed; errno has the cause.</returns>
+    public static bool ClearNonBlocking(SafeFileHandle file)
+    {
+        const int GetFlags = 3, SetFlags = 4;
+        return Libc.ControlFile(file, GetFlags, 0) is >= 0 and var flags
+            && Libc.ControlFile(file, SetFlags, flags & ~OpenNonBlocking) == 0;
+    }
 
     /// <summary>Reads a symbolic link.</summary>
     [DllImport(Library, EntryPoint = "readlinkat", SetLastError = true)]

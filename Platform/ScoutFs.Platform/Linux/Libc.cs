@@ -158,9 +158,6 @@ public static unsafe partial class Libc
     [LibraryImport(Library, EntryPoint = "pread")]
     public static partial nint ReadAt(SafeFileHandle file, byte* buffer, nint bytes, long offset);
 
-    [LibraryImport(Library, EntryPoint = "pread", SetLastError = true)]
-    public static partial nint ReadAt(SafeFileHandle file, Span<byte> buffer, nint bytes, long offset);
-
     [LibraryImport(Library, EntryPoint = "process_vm_readv", SetLastError = true)]
     public static partial nint ReadProcess(
         int process, void* local, nuint localCount, void* remote, nuint remoteCount, nuint flags);
