@@ -9,6 +9,7 @@ using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Merging;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Processes;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Commands;
@@ -64,7 +65,7 @@ internal static class CleanCommand
             isHidden: cleaner.Deleted is not null && !Console.IsOutputRedirected);
         Console.WriteLine(result.Describe(isDry));
         foreach (string notice in result.Notices.Concat(cleaner.Damage))
-            await Console.Error.WriteLineAsync(NameText.Escape(notice), CancellationToken.None);
+            await MarkedErrors.NoteAsync(NameText.Escape(notice));
         return result;
     }
 

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.AdminApi;
+using ScoutFs.Platform.Processes;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Commands;
@@ -43,5 +44,5 @@ internal static class DaemonAccess
     private static string Unchecked(string directory, string detail) =>
         $"It is not known whether the daemon's account can use {directory}. {detail}";
 
-    private static Task WarnAsync(string text) => Console.Error.WriteLineAsync(NameText.Escape($"warning: {text}"));
+    private static Task WarnAsync(string text) => MarkedErrors.NoteAsync(NameText.Escape($"warning: {text}"));
 }

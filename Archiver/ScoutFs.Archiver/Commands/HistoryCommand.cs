@@ -5,7 +5,6 @@ using System.CommandLine;
 using System.Linq;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Format;
@@ -60,13 +59,11 @@ internal static class HistoryCommand
             int depth = Math.Max((await volume.GetPolicyAsync(isFresh: false, end)).FolderDepth, names.Count + 1);
             await (parse.GetValue(by) is { } key ? SumAsync(entries, key, depth, isJson) : ListAsync(entries, isJson));
             if (session.Settings.JournalKeep is var keep && keep < age)
-                await Console.Error.WriteLineAsync(
-                    $"The journal keeps only {keep.Days} days (journal.keepDays).", CancellationToken.None);
+                await MarkedErrors.NoteAsync($"The journal keeps only {keep.Days} days (journal.keepDays).");
             if (unknownCount > 0)
             {
-                await Console.Error.WriteLineAsync(
-                    $"{unknownCount} entries have no path, and may belong here. \"history\" without FILE lists them.",
-                    CancellationToken.None);
+                await MarkedErrors.NoteAsync(
+                    $"{unknownCount} entries have no path, and may belong here. \"history\" without FILE lists them.");
             }
 
             foreach (string message in omitted)

@@ -23,6 +23,7 @@ using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Files;
 using ScoutFs.Platform.Permissions;
+using ScoutFs.Platform.Processes;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Commands;
@@ -148,7 +149,7 @@ internal static class InitCommand
         if (volume is not null)
         {
             foreach (string warning in PathWarnings.List(settings))
-                await Console.Error.WriteLineAsync(NameText.Escape(warning), CancellationToken.None);
+                await MarkedErrors.NoteAsync(NameText.Escape(warning));
         }
 
         // A store that another volume has at another location was copied, as for a drill, and not moved.
@@ -163,7 +164,7 @@ internal static class InitCommand
         var stores = await setup.ApplyAsync(cancellationToken);
         host.RememberSettings(setup.Mark.Id, file, settings.Stores);
         foreach (string line in plan.Losses.Concat(plan.Notices).Concat(plan.Mistakes))
-            await Console.Error.WriteLineAsync(NameText.Escape(line), CancellationToken.None);
+            await MarkedErrors.NoteAsync(NameText.Escape(line));
         foreach (var (location, isNew) in stores)
             Console.WriteLine($"{(isNew ? "Initialized the archive in" : "There is an archive in")} {location}.");
 
@@ -176,7 +177,7 @@ internal static class InitCommand
                 ? []
                 : await PolicyCheck.ListConflictsAsync(volume, set, settings.Release, cancellationToken);
             foreach (var conflict in conflicts)
-                await Console.Error.WriteLineAsync(NameText.Escape(conflict.Message), CancellationToken.None);
+                await MarkedErrors.NoteAsync(NameText.Escape(conflict.Message));
         }
 
         // A new archive marks its volume now, so that a second one is refused before it is created.
@@ -204,7 +205,7 @@ internal static class InitCommand
         }
 
         foreach (string fault in setup.Unavailable)
-            await Console.Error.WriteLineAsync(NameText.Escape($"{fault} It was not set up."), CancellationToken.None);
+            await MarkedErrors.NoteAsync(NameText.Escape($"{fault} It was not set up."));
         if (OperatingSystem.IsWindows())
         {
             var directories = settings.Stores.Where(store => store.IsDirectory).Select(store => store.Location);
@@ -244,12 +245,11 @@ internal static class InitCommand
         if (await Attempt.OnStoreAsync(() => retention.WriteAsync(null, store, "", end)) is { } exception)
         {
             // A read-only store must remain usable for a rebuild.
-            await Console.Error.WriteLineAsync(
-                NameText.Escape($"Set clean.keepDays before cleaning. {exception.Message}"), CancellationToken.None);
+            await MarkedErrors.NoteAsync(NameText.Escape($"Set clean.keepDays before cleaning. {exception.Message}"));
         }
 
         if (retention.FindNotice(settings) is { } notice)
-            await Console.Error.WriteLineAsync(notice, CancellationToken.None);
+            await MarkedErrors.NoteAsync(notice);
     }
 
     // Stores can be set up before the volume is mounted. "run" then checks which archive owns it.

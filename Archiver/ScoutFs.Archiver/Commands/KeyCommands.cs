@@ -192,8 +192,7 @@ internal static class KeyCommands
                     holders.ForEach(holder => Print(settings.Name, holder, parse.GetValue(json)));
                     count += holders.Count;
                     if (holders is [])
-                        await Console.Error.WriteLineAsync(
-                            $"Store \"{settings.Name}\" has no such key.", CancellationToken.None);
+                        await MarkedErrors.NoteAsync($"Store \"{settings.Name}\" has no such key.");
                 }
                 catch (StoreException exception)
                 {

@@ -61,7 +61,7 @@ internal sealed class ListOutput(
         finally
         {
             foreach (var (text, isFailure) in _messages.Distinct())
-                await (isFailure ? MarkedErrors.WriteAsync(text) : Console.Error.WriteLineAsync(text));
+                await (isFailure ? MarkedErrors.WriteAsync(text) : MarkedErrors.NoteAsync(text));
         }
 
         return FailedCount == 0 ? ExitCodes.Success : ExitCodes.Failed;

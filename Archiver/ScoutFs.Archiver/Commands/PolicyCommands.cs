@@ -15,6 +15,7 @@ using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Processes;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Commands;
@@ -47,7 +48,7 @@ internal static class PolicyCommands
             var problems = await PolicyCheck.ListProblemsAsync(
                 session.Volume, session.Stores, session.Settings.Release, end);
             foreach (var problem in problems)
-                await Console.Error.WriteLineAsync(NameText.Escape(problem.Message), CancellationToken.None);
+                await MarkedErrors.NoteAsync(NameText.Escape(problem.Message));
             if (rules.Count == 0 && !isJson)
                 Console.WriteLine("The volume has no rules.");
             return problems.Count == 0 ? ExitCodes.Success : ExitCodes.Failed;
@@ -197,8 +198,7 @@ internal static class PolicyCommands
 
         await session.RequireAccessAsync(end);
         if (rule is { IsPlacing: true } && await FormatUpgrade.AllowPlacementAsync(session.Store, end))
-            await Console.Error.WriteLineAsync(
-                "The archive now has format 6, which older archivers refuse.", CancellationToken.None);
+            await MarkedErrors.NoteAsync("The archive now has format 6, which older archivers refuse.");
         await (rule is null
             ? volume.RemoveXattrAsync(InodeState.RootIno, xattr, end)
             : volume.SetXattrAsync(InodeState.RootIno, xattr, Encoding.UTF8.GetBytes(VolumePolicy.TextOf(rule)), end));

@@ -12,6 +12,7 @@ using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Processes;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Commands;
@@ -38,7 +39,7 @@ internal static class QuotaCommands
         {
             await PrintAsync(session, _ => true, parse.GetValue(json), end);
             foreach (var (message, _) in await new VolumeQuotas(session.Volume).ListIdleAsync(end))
-                await Console.Error.WriteLineAsync(message, CancellationToken.None);
+                await MarkedErrors.NoteAsync(message);
             return ExitCodes.Success;
         });
     }
@@ -160,7 +161,7 @@ internal static class QuotaCommands
         }
 
         if (quotas.Count > 0 && await FindCaveatAsync(session, end) is { } caveat)
-            await Console.Error.WriteLineAsync(caveat, CancellationToken.None);
+            await MarkedErrors.NoteAsync(caveat);
 
         string NameOf(Quota quota) => quota.Kind == TotalKind.Project
             ? $"{quota.Id}"

@@ -12,6 +12,7 @@ using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Processes;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Commands;
@@ -71,10 +72,9 @@ internal static class RebuildCommand
         Console.WriteLine(Describe(rebuild!.Result));
         if (isJoining)
         {
-            await Console.Error.WriteLineAsync(
+            await MarkedErrors.NoteAsync(
                 "This was only a share. The volume is complete when the command without --join has succeeded; "
-                + "repeat that command if it was interrupted.",
-                CancellationToken.None);
+                + "repeat that command if it was interrupted.");
             return rebuild.Result.FaultCount == 0 ? ExitCodes.Success : ExitCodes.Failed;
         }
 
@@ -88,27 +88,24 @@ internal static class RebuildCommand
     {
         if (await RebuildMark.IsInProgressAsync(store, fsid, end))
         {
-            await Console.Error.WriteLineAsync(
+            await MarkedErrors.NoteAsync(
                 $"Any number of files may be missing: volume {fsid:x16} was itself a rebuild that had not finished. "
-                + "Rebuild its origin too, with --from, into another volume.",
-                CancellationToken.None);
+                + "Rebuild its origin too, with --from, into another volume.");
             return false;
         }
 
         long until = await ArchivedUntil.ReadAsync(store, fsid, end);
         if (until > 0)
         {
-            await Console.Error.WriteLineAsync(
-                $"Changes after {ClockLog.TextOf(until)} may not have been archived.", CancellationToken.None);
+            await MarkedErrors.NoteAsync($"Changes after {ClockLog.TextOf(until)} may not have been archived.");
         }
         else if (await StoreMark.HasProofAsync(store, end)
             && (await MoverGroup.ReadAllAsync(store, fsid, end)).Movers.Values.All(mover => mover.Time > 0)
             && (await CatalogueReader.ListOnceAsync(store, fsid, end)).All(part => PartName.Of(part).Range.First > 0))
         {
-            await Console.Error.WriteLineAsync(
+            await MarkedErrors.NoteAsync(
                 "Any number of files may be missing: the archive does not show that an archiver has gone through all "
-                + $"of volume {fsid:x16}. If that was a rollback, clone or rebuild, its origin has the older files.",
-                CancellationToken.None);
+                + $"of volume {fsid:x16}. If that was a rollback, clone or rebuild, its origin has the older files.");
             return false;
         }
 
@@ -119,20 +116,18 @@ internal static class RebuildCommand
     {
         if (store.Fault is { } fault)
         {
-            await Console.Error.WriteLineAsync(
+            await MarkedErrors.NoteAsync(
                 NameText.Escape(
                     "The rebuild is noted only on the new volume. Until its archiver can write to the archive, do not "
-                    + $"let the old volume clean it. {fault}"),
-                CancellationToken.None);
+                    + $"let the old volume clean it. {fault}"));
         }
 
         if (await session.Stores.First.CheckAsync(end) is { } refusal)
         {
-            await Console.Error.WriteLineAsync(
+            await MarkedErrors.NoteAsync(
                 NameText.Escape(
                     "With this configuration the archiver recalls files, but archives no changes. In a drill, leave "
-                    + $"it so. Otherwise: {refusal}"),
-                CancellationToken.None);
+                    + $"it so. Otherwise: {refusal}"));
         }
     }
 

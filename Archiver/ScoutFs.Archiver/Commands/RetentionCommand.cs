@@ -11,6 +11,7 @@ using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Processes;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Commands;
@@ -75,8 +76,7 @@ internal static class RetentionCommand
             }
 
             if (!await Retirement.HasExpiredAsync(session.Store, other, cancellationToken))
-                await Console.Error.WriteLineAsync(
-                    $"The period also applies to the volume {other:x16}.", CancellationToken.None);
+                await MarkedErrors.NoteAsync($"The period also applies to the volume {other:x16}.");
         }
 
         using var scratch = new ScratchFile();

@@ -184,8 +184,7 @@ internal static class TapeListCommands
             }
 
             if (locating.UnplacedCount > 0)
-                await Console.Error.WriteLineAsync(
-                    $"{locating.UnplacedCount} files are not on tape.", CancellationToken.None);
+                await MarkedErrors.NoteAsync($"{locating.UnplacedCount} files are not on tape.");
             return exitCode;
 
             Task AddAsync(InodeState inode, ArchiveStore store, string barcode)

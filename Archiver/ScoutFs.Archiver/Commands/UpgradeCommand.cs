@@ -7,6 +7,7 @@ using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Processes;
 
 namespace ScoutFs.Archiver.Commands;
 
@@ -34,8 +35,7 @@ internal static class UpgradeCommand
 
     private static async Task<int> RunAsync(ArchiverHost host, ArchiveStore store, CancellationToken cancellationToken)
     {
-        await Console.Error.WriteLineAsync(
-            "Checking which archivers are running. This can take 40 seconds.", CancellationToken.None);
+        await MarkedErrors.NoteAsync("Checking which archivers are running. This can take 40 seconds.");
         bool isUpgraded = await FormatUpgrade.RunAsync(store, host.Time, cancellationToken);
         string phase = "Indexing the catalogue";
         await ProgressLine.RunAsync(() => phase, async report =>

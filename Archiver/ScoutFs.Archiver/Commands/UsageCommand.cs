@@ -14,6 +14,7 @@ using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Processes;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Commands;
@@ -96,10 +97,9 @@ internal static class UsageCommand
                 + (until > 0 ? $" All changes before {ClockLog.TextOf(until)} are." : " Keep an archiver running.");
         if (await DamageLedger.LacksCopiesAsync(session.Store, number, cancellationToken))
         {
-            await Console.Error.WriteLineAsync(
+            await MarkedErrors.NoteAsync(
                 "Copies are missing or damaged, but their files count as copied here. \"scoutfs-archiver verify\" "
-                + "names them.",
-                CancellationToken.None);
+                + "names them.");
         }
 
         if (isJson)

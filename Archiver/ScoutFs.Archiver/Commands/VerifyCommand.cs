@@ -12,6 +12,7 @@ using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Verifying;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Processes;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Commands;
@@ -136,7 +137,7 @@ internal static class VerifyCommand
         });
         foreach (string fault in await ArchiveCheck.FindRecoveryFaultsAsync(session.Stores, cancellationToken))
         {
-            await Console.Error.WriteLineAsync(fault, CancellationToken.None);
+            await MarkedErrors.NoteAsync(fault);
             totals = totals.Add(new CheckTotals(Faults: 1));
         }
 
@@ -148,33 +149,28 @@ internal static class VerifyCommand
                 var loss = found with { IsAccepted = found.IsAccepted || acceptsLoss };
                 if (loss != found)
                     await history.RecordAsync(loss, cancellationToken);
-                await Console.Error.WriteLineAsync(
-                    (one == number ? "" : $"Volume {one:x16}: ") + loss.Message, CancellationToken.None);
+                await MarkedErrors.NoteAsync((one == number ? "" : $"Volume {one:x16}: ") + loss.Message);
                 totals = totals.Add(new CheckTotals(Faults: loss.IsAccepted ? 0 : 1));
             }
         }
 
         if (totals.Cold > 0)
-            await Console.Error.WriteLineAsync(
-                $"{totals.Cold} copies are cold, so only their lengths were compared.", CancellationToken.None);
+            await MarkedErrors.NoteAsync($"{totals.Cold} copies are cold, so only their lengths were compared.");
         if (totals.Unverified > 0)
         {
-            await Console.Error.WriteLineAsync(
+            await MarkedErrors.NoteAsync(
                 $"{totals.Unverified} cold copies were not verified in their store within a year. " + (restoresCold
                     ? "Their restore was requested. Repeat this command when it has finished, within a week."
-                    : "\"scoutfs-archiver verify --cold\" restores and reads them."),
-                CancellationToken.None);
+                    : "\"scoutfs-archiver verify --cold\" restores and reads them."));
         }
 
         if (totals.Online > 0)
-            await Console.Error.WriteLineAsync(
-                $"The data of {totals.Online} online files was compared, too.", CancellationToken.None);
+            await MarkedErrors.NoteAsync($"The data of {totals.Online} online files was compared, too.");
         if (totals.Uncompared > 0)
         {
-            await Console.Error.WriteLineAsync(
+            await MarkedErrors.NoteAsync(
                 $"The online data of {totals.Uncompared} sparse or partly offline files was not compared, because "
-                + "their copies are cold or unreadable. \"scoutfs-archiver compare\" names them.",
-                CancellationToken.None);
+                + "their copies are cold or unreadable. \"scoutfs-archiver compare\" names them.");
         }
 
         Console.WriteLine(Describe(totals));

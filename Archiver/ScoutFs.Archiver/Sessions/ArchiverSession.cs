@@ -13,6 +13,7 @@ using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Processes;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Sessions;
@@ -209,10 +210,9 @@ internal sealed class ArchiverSession(
         var epoch = await ReadEpochAsync(cancellationToken);
         if (await epoch.FindStoreRollbackAsync(cancellationToken) is not null)
         {
-            await Console.Error.WriteLineAsync(
+            await MarkedErrors.NoteAsync(
                 $"The archive {Store.Name} was rolled back, or has just become the first store. "
-                + "\"scoutfs-archiver run\" completes it from the volume.",
-                CancellationToken.None);
+                + "\"scoutfs-archiver run\" completes it from the volume.");
         }
 
         return epoch;

@@ -10,6 +10,7 @@ using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Processes;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Sessions;
@@ -76,6 +77,6 @@ internal sealed class TrackedStores(ArchiverHost host)
         stores.Journal.Actor = actor;
         stores.Journal.NoteCommand(text);
         if (await stores.Journal.FlushAsync(volume, end) is { } fault)
-            await Console.Error.WriteLineAsync(NameText.Escape(fault), CancellationToken.None);
+            await MarkedErrors.NoteAsync(NameText.Escape(fault));
     }
 }

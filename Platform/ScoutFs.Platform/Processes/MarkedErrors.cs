@@ -27,6 +27,10 @@ public static class MarkedErrors
     /// <summary>Writes the reason for a nonzero exit code to standard error.</summary>
     public static Task WriteAsync(string message) => Console.Error.WriteLineAsync(Format(message));
 
+    /// <summary>Writes a warning or notice to standard error. It cannot be canceled, so Ctrl-C drops no message.
+    /// </summary>
+    public static Task NoteAsync(string message) => Console.Error.WriteLineAsync(message);
+
     /// <summary>Marks such a reason if that was requested, for a caller that writes it itself.</summary>
     public static string Format(string message) =>
         IsRequested ? Mark + message.ReplaceLineEndings($"\n{Mark}") : message;
