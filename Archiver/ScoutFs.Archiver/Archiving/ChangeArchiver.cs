@@ -349,6 +349,9 @@ internal sealed class ChangeArchiver(
         foreach (var change in changes)
             seqs[change.Ino] = change.Seq;
         var seen = seqs.Count == 0 ? [] : await volume.PeekEachAsync(seqs.Keys, FailAsync, cancellation);
+
+        // No rule or exclusion could apply to a file without a path. Its first link is another change.
+        seen = [.. seen.Where(file => !file.IsUnnamed)];
         var queued = seen.Where(TryQueue).Select(file => file.Inode.Ino).ToHashSet();
         seen = [.. seen.Where(file => !queued.Contains(file.Inode.Ino))];
         var placements = await Placements.FindAsync(volume, seen, cancellation);

@@ -747,6 +747,7 @@ internal sealed class ClientVolume : IArchiveVolume
         {
             KeptBlocks = note?.KeptBlocks ?? 0,
             Derived = derived,
+            IsUnnamed = file is { State.LinkCount: 0, Names: [] },
             IsIndexedAsExcluded = file.Xattrs.ContainsKey(ReleaseIndex.Excluded),
             GatewayFlags = ReadsGatewayFlags ? GatewayXattr.FlagsOf(others) : GatewayFlags.None,
         };

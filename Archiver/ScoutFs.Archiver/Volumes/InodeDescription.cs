@@ -32,6 +32,9 @@ internal sealed record InodeDescription(
     /// <summary>It has <see cref="ReleaseIndex.Excluded"/>.</summary>
     public bool IsIndexedAsExcluded { get; init; }
 
+    /// <summary>Its link count is 0: it is still being restored, or was deleted while it is being recalled.</summary>
+    public bool IsUnnamed { get; init; }
+
     /// <summary>What versitygw has asked for; none unless the configuration honors that.</summary>
     public GatewayFlags GatewayFlags { get; init; }
 

@@ -405,6 +405,7 @@ internal abstract class VolumeClient(VolumeModel volume, int mount, string archi
         {
             KeptBlocks = note?.KeptBlocks ?? 0,
             Derived = inode.Derived,
+            IsUnnamed = inode.IsUnnamed,
             IsIndexedAsExcluded = inode.Indexed.Contains(ReleaseIndex.Excluded),
         };
     }

@@ -23,6 +23,25 @@ internal sealed class ChangeArchiverTests
     private static readonly CleanSettings Keep = new(TimeSpan.Zero, TimeSpan.FromDays(30));
 
     [Test]
+    public async Task File_WithoutANameYet_IsArchivedOnlyOnceItHasOne()
+    {
+        var archive = new SimulatedArchive();
+        var record = new InodeRecord { Ino = 0, Time = 0, Mode = 0x81a4 };
+        _ = await archive.Volume.CreateAtomicallyAsync(
+            [new(SimulatedVolume.RootIno, "file")],
+            record,
+            async ino =>
+            {
+                archive.Volume.Write(ino, "", [1]);
+                await archive.ArchiveAsync();
+                Assert.That(archive.KeysIn("contents"), Is.Empty);
+            },
+            default);
+        await archive.ArchiveAsync();
+        Assert.That(archive.KeysIn("contents"), Has.Length.EqualTo(1));
+    }
+
+    [Test]
     public async Task Change_HiddenByAnotherBeforeACrash_IsNotForgotten([Values] bool isDeleted)
     {
         var archive = new SimulatedArchive();
