@@ -45,7 +45,7 @@ internal static class FileCommands
         host,
         "pin",
         "pinned",
-        "Keeps files online: they are recalled if necessary, and never released.",
+        "Keeps files online, and recalls them if necessary.",
         Verb.Pin,
         (session, report, _) =>
             Task.FromResult<IFileOperation>(

@@ -78,7 +78,7 @@ internal static class PolicyCommands
         var stores = command.AddValue<string?>(
             "--stores", "NAMES", "The stores that get copies, separated by commas, or all. The first store gets all.");
         var keep = command.AddValue<string?>(
-            "--keep", "AGE", "Keep deleted and overwritten files for so many days or years, such as 90d or 10y.");
+            "--keep", "AGE", "Keep deleted and overwritten files for at least this long, such as 90d or 10y.");
         var (dryRun, json) = AddCommon(command);
         return command.WithSession(async (session, parse, end) =>
         {

@@ -26,8 +26,8 @@ internal static class RebuildCommand
         var command = new ArchiverCommand(
             host,
             "rebuild",
-            "Restores the archived files of a lost volume into a new one, with their names and attributes. File data "
-            + "stays offline until it is read. Repeat the command to resume an interrupted rebuild.");
+            "Restores the archived files of a lost volume into a new one, with their names and attributes. It "
+            + "recalls no data. Repeat the command to resume an interrupted rebuild.");
         var into = command.AddOperand<string>(
             "VOLUME", ArgumentArity.ExactlyOne, "Directory where the new, empty volume is mounted.");
         _ = command.AddConfig();

@@ -16,17 +16,20 @@ internal static class RestoreCommand
         var command = new ArchiverCommand(
             host,
             "restore",
-            "Restores deleted files and directories, or earlier versions. It never overwrites anything. "
+            "Restores deleted files and directories, or earlier versions. It never overwrites a file. "
             + "Repeat the command to resume an interrupted restore of a directory.");
         var paths = command.AddPaths(ArgumentArity.OneOrMore, "Paths that files or directories have or had.");
         var to = command.AddValue<string?>(
-            "--to", "PATH", "The new path, on the volume. It must not exist, except with --missing. [default: PATH]");
+            "--to",
+            "PATH",
+            "The new path, on the volume. Without --missing, it must be unused, an unfinished restore, or root's "
+            + "empty directory of mode 0700. [default: PATH]");
         var at = command.AddOption(TimeOption.Create(
             "The newest state archived up to a time, such as 2026-05-01T12:00Z. [default: the newest]"));
         var version = command.AddValue<string?>("--version", "VERSION", "A version as \"versions\" lists it.");
         var all = command.AddFlag("--all", "Also restore what was deleted from a directory earlier.");
         var missing = command.AddFlag("--missing", "Restore only what an existing directory lacks.");
-        var offline = command.AddFlag("--offline", "Leave the data offline until it is read.");
+        var offline = command.AddFlag("--offline", "Do not recall the data.");
         var dryRun = command.AddFlag("--dry-run", "Only print what would be restored.");
         var from = command.AddOption(HistorySearch.FromOption());
         _ = command.AddConfig();

@@ -69,7 +69,7 @@ internal sealed partial class ReferencePageTests
             + "released.", null),
         ("archive.parallel", "Number of files that are uploaded concurrently. As many more are read back. Unless it "
             + "is set, it [grows with the latency](archiver-behavior.md#concurrency-and-memory).", null),
-        ("archive.smallFileSize", "Files up to this size, at most `4M`, are packed into containers. 0: none.", null),
+        ("archive.smallFileSize", "Greatest size of a file in a container, at most `4M`. 0: no containers.", null),
         ("archive.containerSize", "Greatest size of a [container](archive-layout.md#containers), `16M` to `4G`. It "
             + "takes effect from archive format 4.", null),
         ("archive.readBack", "Reads and verifies each new copy before it counts as a copy.", null),
@@ -83,7 +83,8 @@ internal sealed partial class ReferencePageTests
             null),
         ("release.keepFirst", "This much at the start of each file stays online, such as `128K`.", null),
         ("release.order", "Which files are released first: the least recently used, or the largest.", null),
-        ("release.copies", "Number of stores that must have a verified copy before a release, or `all`.", null),
+        ("release.copies", "Number of stores that must have a verified copy before a release, or `all` that "
+            + "the file's rule allows.", null),
         ("release.stores", "Names of stores that must be among them.", null),
         ("release.linuxReadersServed", "Releases files even if kernel-module nodes run no forwarder. Set it only if "
             + "another agent stages files for those nodes.", null),
@@ -100,8 +101,8 @@ internal sealed partial class ReferencePageTests
         ("recall.perProgram", "Number of concurrent recalls for one application.", null),
         ("recall.first", "Names of applications that are served before all others.", null),
         ("recall.last", "Names of applications that are served after all others.", null),
-        ("scrub.everyHours", "Interval between the starts of background scrubs, which verify all copies that need "
-            + "no restore or tape. 0: never.", null),
+        ("scrub.everyHours", "Interval between the starts of background [scrubs](archiver-behavior.md#scrub), "
+            + "which verify the copies. 0: never.", null),
         ("scrub.bandwidth", "Bytes per second that each archiver's scrub reads from all stores and the volume "
             + "together. 0: unlimited.", null),
         ("scrub.online", "The scrub also compares online files with the checksums of their copies.", null),
@@ -188,9 +189,10 @@ internal sealed partial class ReferencePageTests
         ($"{group}.tape.changer", "The changer, named in the same way. Without one, an operator loads the only drive.",
             null),
         ($"{group}.tape.cacheSize", "File data in the cache above which data that is on tape is evicted.", "`1T`"),
-        ($"{group}.tape.delaySeconds", "How long data waits for more before it is written to tape.", "`900`"),
+        ($"{group}.tape.delaySeconds", "Longest time that data waits for more before a write to tape.", "`900`"),
         ($"{group}.tape.maxWriters", "The most drives that write at a time. The others stay free.", "all"),
-        ($"{group}.tape.verifyDays", "How often `run` verifies each cartridge in the library; 0: never.", "`365`"),
+        ($"{group}.tape.verifyDays", "How often `run` verifies the library's cartridges, except the only open one; "
+            + "0: never.", "`365`"),
         ($"{group}.tape.scratch", "Patterns of barcodes, such as `A*`. The mover labels such a cartridge when it needs "
             + "one, if it is blank.", null),
         ($"{group}.tape.keepDriveKeys", "Keeps encryption keys that you load into the drives.", "`false`"),
