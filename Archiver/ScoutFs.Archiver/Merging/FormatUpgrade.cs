@@ -36,9 +36,14 @@ internal static class FormatUpgrade
                 + "the command.");
         }
 
+        // A first store from a backup may be behind the others.
+        int format = StoreMark.CurrentFormat;
+        foreach (var one in store.Set.All)
+            format = Math.Max(format, await StoreMark.ReadFormatAsync(one, cancellationToken));
+
         // The first store decides what archivers write, so it comes last.
         foreach (var one in store.Set.All.Reverse())
-            await (mark with { Format = StoreMark.CurrentFormat }).WriteAsync(one, cancellationToken);
+            await (mark with { Format = format }).WriteAsync(one, cancellationToken);
 
         // The archivers complete this if it is interrupted.
         foreach (var one in store.Set.All)

@@ -61,6 +61,18 @@ internal sealed class ContainerMergingTests
         Assert.That(await _site.RecallAsync(16), Is.EqualTo(SimulatedSite.DataOf(16)));
     }
 
+    // The first store is from a backup.
+    [Test]
+    public async Task Upgrade_BesideAStoreOfALaterFormat_GivesThatToAll()
+    {
+        await BeginAsync("ab", format: 4);
+        var mark = await StoreMark.ReadAsync(_site.Disks['b'], default);
+        await (mark with { Format = StoreMark.PlacementFormat }).WriteAsync(_site.Disks['b'], default);
+        _ = await FormatUpgrade.RunAsync(_site.Contents.Store, _site.Time, default);
+        foreach (var disk in _site.Disks.Values)
+            Assert.That(await StoreMark.HasPlacementAsync(disk, default), disk.Name);
+    }
+
     [Test]
     public async Task Merge_KilledAtAnyCall_LosesNothingAndLeaksNoData([Values('a', 'b')] char failing)
     {
