@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Files;
+using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Volumes;
 
@@ -62,6 +63,9 @@ internal static class CompareCommand
         var comparing = new FileComparing(volume, contents, comparer, records, session.Settings.Archive.ParallelCount)
         {
             Restores = restores,
+            ReleaseRefusal = restores
+                ? await LinuxReaders.WhyNotReleaseAsync(volume, session.Settings.Release, cancellationToken)
+                : null,
         };
         var walk = new TreeWalk(volume, comparing, output.Add);
         return await output.RunAsync(async () =>

@@ -37,6 +37,9 @@ internal sealed class FileComparing(
     /// <summary>Corrupt data is replaced with that of the copy.</summary>
     public bool Restores { get; init; }
 
+    /// <summary>Why no file may be released, as a replacement needs; null: files may be.</summary>
+    public string? ReleaseRefusal { get; init; }
+
     /// <inheritdoc/>
     public async Task RunAsync(
         IReadOnlyList<InodeDescription> inodes, Action<ulong, FileResult> finish, CancellationToken cancellationToken)
@@ -177,6 +180,8 @@ internal sealed class FileComparing(
             return FileResult.Failed(DataComparer.CorruptReason);
         }
 
+        if (ReleaseRefusal is not null)
+            return FileResult.Failed($"Its data is corrupt, and must be released to be restored. {ReleaseRefusal}");
         try
         {
             var check = await CopyCheck.BeginAsync(contents, null, cancellationToken);

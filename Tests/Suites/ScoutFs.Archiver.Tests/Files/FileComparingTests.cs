@@ -36,6 +36,19 @@ internal sealed class FileComparingTests
     }
 
     [Test]
+    public async Task Restore_BesideKernelModuleNodesWithoutForwarders_ReleasesNothing()
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        site.Volume.Corrupt(11, 0);
+        site.Volume.MayHaveLinuxNodes = true;
+        Assert.That(await site.CommandAsync("compare --restore /mnt/file11"), Is.EqualTo(1));
+        Assert.That(site.Volume.Read(11), Is.Not.Null.And.Not.EqualTo(SimulatedSite.DataOf(11)));
+
+        site.Volume.MayHaveLinuxNodes = false;
+        Assert.That(await site.CommandAsync("compare --restore /mnt/file11"), Is.Zero);
+    }
+
+    [Test]
     public async Task Prefetch_OfSmallFiles_ReadsOnlyTheCorruptOneAgain()
     {
         var site = await SimulatedSite.BeginAsync("a", hasContainers: true);
