@@ -81,6 +81,10 @@ internal static class RebuildMark
         ArchiveView store, ulong number, CancellationToken cancellationToken) =>
         await store.ReadTextAsync(KeyOf(number), cancellationToken) == InProgress;
 
+    /// <summary>Whether a rebuild has ended without the files that the volume refused.</summary>
+    public static async Task<bool> IsIncompleteAsync(ArchiveView store, ulong number, CancellationToken end) =>
+        (await store.ReadTextAsync(KeyOf(number), end))?.StartsWith(Incomplete, StringComparison.Ordinal) == true;
+
     /// <summary>Whether a rebuild has finished, and the volume has changed since.</summary>
     public static async Task<bool> IsUsedSinceAsync(
         IArchiveVolume volume, ArchiveView store, ulong number, CancellationToken cancellationToken)

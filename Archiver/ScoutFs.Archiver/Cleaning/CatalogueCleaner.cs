@@ -157,7 +157,7 @@ internal sealed class CatalogueCleaner(
         await rules.LoadAsync(cancellationToken);
         var expiry = new Expiry(volume, view, fsid, time)
         {
-            Executor = new DeletionExecutor(view, owner, retention, result.Add + Deleted),
+            Executor = new DeletionExecutor(volume, view, owner, retention, result.Add + Deleted),
             IsPartial = result.IsIncremental,
             MergedBytes = format >= StoreMark.MergeFormat ? settings.ContainerSize : 0,
             Now = now,

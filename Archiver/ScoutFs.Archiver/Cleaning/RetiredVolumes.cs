@@ -92,6 +92,8 @@ internal sealed class RetiredVolumes(IArchiveVolume volume, ArchiveView store, u
             if (await RebuildMark.IsInProgressAsync(all, heir, end)
                 || (heir == fsid && await RebuildMark.IsUnfinishedAsync(volume, end)))
                 return $"the rebuild of {heir:x16} has not finished";
+            if (await RebuildMark.IsIncompleteAsync(all, heir, end))
+                return $"the rebuild of {heir:x16} has left out files. Correct the cause, and repeat that command";
             foreach (var one in store.Set.All)
             {
                 if (!await ArchivedUntil.CoversInheritanceAsync(one, all, heir, end))
@@ -99,7 +101,7 @@ internal sealed class RetiredVolumes(IArchiveVolume volume, ArchiveView store, u
             }
         }
 
-        var leases = await RestoreLease.ListAsync(store, number, end);
+        var leases = await DeferredObjects.ListLeasesAsync(volume, store, number, end);
         return leases.Any(lease => lease.Until > expiry.Now.Time) ? "a restore reads it" : null;
     }
 

@@ -63,7 +63,7 @@ internal sealed class UsedCopies(
     {
         using var sorted = new ScratchSort<ulong>(
             Comparer<ulong>.Default, (to, hash) => to.Write(hash), from => from.ReadUInt64());
-        var leases = await RestoreLease.ListAsync(store, fsid, cancellationToken);
+        var leases = await DeferredObjects.ListLeasesAsync(volume, store, fsid, cancellationToken);
         string? previous = null;
 
         // The volume first: a copy that leaves it meanwhile is then found in the catalogue.
@@ -91,7 +91,7 @@ internal sealed class UsedCopies(
         }
 
         // A restore may have borrowed a copy after the scan, from a record that has expired since.
-        if ((await RestoreLease.ListAsync(store, fsid, cancellationToken)).Except(leases).Any())
+        if ((await DeferredObjects.ListLeasesAsync(volume, store, fsid, cancellationToken)).Except(leases).Any())
             throw new StaleCleaningException();
         foreach (ulong hash in sorted.Read())
             _hashes.Writer.Write(hash);

@@ -9,6 +9,7 @@ using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
+using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
 
@@ -16,12 +17,13 @@ namespace ScoutFs.Archiver.Deleting;
 
 /// <summary>The only code that deletes file data and catalogue parts. An instance runs the plans of one cleaning. The
 /// static methods delete objects whose contents survive elsewhere, or were never recorded.</summary>
+/// <param name="volume">The volume that cleans.</param>
 /// <param name="store">The first store.</param>
-/// <param name="owner">The volume that cleans.</param>
+/// <param name="owner">The proof of that volume's number.</param>
 /// <param name="retention">The retention that the plans were made for.</param>
 /// <param name="done">Receives each entry that was carried out.</param>
 internal sealed class DeletionExecutor(
-    ArchiveView store, OwnershipProof owner, ArchiveRetention retention, Action<Deletion> done)
+    IArchiveVolume volume, ArchiveView store, OwnershipProof owner, ArchiveRetention retention, Action<Deletion> done)
 {
     // A long plan is authorized again after this many entries.
     private const int EntriesOfCheck = 1000;
@@ -150,7 +152,7 @@ internal sealed class DeletionExecutor(
         bool isOwn = number == owner.Number;
         long now = store.Set.Time.GetUtcNow().ToUnixTimeSeconds();
         return (isOwn || await Retirement.HasExpiredAsync(store, number, cancellationToken))
-            && (await RestoreLease.ListAsync(store, number, cancellationToken))
+            && (await DeferredObjects.ListLeasesAsync(volume, store, number, cancellationToken))
                 .All(lease => lease.Until <= now && (!isOwn || KnownLeases.Contains(lease)))
             && (await Retirement.ListUsersAsync(store, number, cancellationToken)).All(user => user == owner.Number);
     }

@@ -29,7 +29,7 @@ internal sealed class BorrowedCopies(IArchiveVolume volume, ArchiveView store, u
     /// <param name="cancellationToken">Cancels the call.</param>
     public async Task FindAsync(long now, CancellationToken cancellationToken)
     {
-        Leases = await RestoreLease.ListAsync(store, fsid, cancellationToken);
+        Leases = await DeferredObjects.ListLeasesAsync(volume, store, fsid, cancellationToken);
         IsRestoring = Leases.Any(lease => lease.Until > now);
         if (IsRestoring)
             return;
@@ -50,8 +50,8 @@ internal sealed class BorrowedCopies(IArchiveVolume volume, ArchiveView store, u
     }
 
     /// <summary>Whether a restore has begun since <see cref="FindAsync"/>, which may need any copy.</summary>
-    public async Task<bool> IsOutdatedAsync(CancellationToken cancellationToken) =>
-        !IsRestoring && (await RestoreLease.ListAsync(store, fsid, cancellationToken)).Except(Leases).Any();
+    public async Task<bool> IsOutdatedAsync(CancellationToken end) =>
+        !IsRestoring && (await DeferredObjects.ListLeasesAsync(volume, store, fsid, end)).Except(Leases).Any();
 
     /// <summary>Whether all records of an inode must stay.</summary>
     public bool Holds(IEnumerable<InodeRecord> records) => IsRestoring

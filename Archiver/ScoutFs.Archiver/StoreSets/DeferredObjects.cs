@@ -6,6 +6,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 
@@ -13,8 +14,8 @@ namespace ScoutFs.Archiver.StoreSets;
 
 /// <summary>Lets a rebuild or restore work although the archive cannot be written. Its heir mark, rebuild mark or lease
 /// is then kept as a note on the volume, and is read from there.</summary>
-/// <remarks>A store that cannot be written cannot be cleaned either. The volume's archivers and commands deliver the
-/// notes as soon as they can write, and before they clean.</remarks>
+/// <remarks>The volume's archivers and commands deliver the notes as soon as they can write, and before they clean.
+/// </remarks>
 /// <param name="volume">The volume that gets the files.</param>
 /// <param name="source">The archive, for reading.</param>
 /// <param name="targets">The stores that are to have these objects; none: they are always deferred.</param>
@@ -45,6 +46,11 @@ internal sealed class DeferredObjects(IArchiveVolume volume, ArchiveView source,
             await store.WriteDurablyAsync(key, text, cancellation);
         await volume.ChangeNotesAsync(null, deferred.Select(one => one.Note), cancellation);
     }
+
+    /// <summary>The leases on the copies of a volume. One node may defer its lease while another is cleaning.</summary>
+    public static Task<IReadOnlyList<RestoreLease>> ListLeasesAsync(
+        IArchiveVolume volume, ArchiveView store, ulong number, CancellationToken cancellationToken) =>
+        RestoreLease.ListAsync(new DeferredObjects(volume, store, []), number, cancellationToken);
 
     /// <inheritdoc/>
     public override IObjectWriter Create(string key, long expectedBytes) =>

@@ -56,6 +56,29 @@ internal sealed class RebuildHistories(World world, Node node)
         _ = await _heir.Status().RequireAsync(world);
     }
 
+    // The model refuses retention.
+    public async Task RetireAfterRefusalAsync()
+    {
+        new Applications(world, Source).Write("retained", Applications.LargeBytes);
+        var file = Source.Find("retained")!;
+        Source.Put(file with { State = file.State with { IsRetained = true } });
+        var state = await ArchiveAsync();
+        RequireFailure(await TryAsync("rebuild", Node.MountPoint, "--from", state.Number), "has no retention");
+        _ = await TryAsync("run", "--once");
+        _ = await new Request(_heir, "retire", state.Number).RequireAsync(world);
+        for (int day = 0; day < 3; day++)
+        {
+            await world.PassAsync(TimeSpan.FromDays(1));
+            var clean = await TryAsync("clean");
+            if (day == 2 && !clean.Prints("has left out files"))
+                throw new ViolationException("a volume expires although its rebuild lacks files", $"{clean}");
+        }
+
+        string number = $"{Target.Fsid:x16}";
+        _heir = node with { Volume = world.Site.AddVolume().Id };
+        RequireFailure(await TryAsync("rebuild", Node.MountPoint, "--from", number), "had not finished");
+    }
+
     public async Task RebuildFromUnfinishedAsync()
     {
         var state = await ArchiveAsync();

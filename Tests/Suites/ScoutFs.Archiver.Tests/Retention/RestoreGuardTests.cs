@@ -10,6 +10,7 @@ using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Rebuilding;
 using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Testing.Sizes;
@@ -51,6 +52,10 @@ internal sealed class RestoreGuardTests(bool hasContainers)
     [Test]
     public async Task Clean_WhileAnotherProcessRestores_KeepsTheBorrowedCopies([Values] bool isTree) =>
         await AtEachCallAsync(() => RestoreAsync(isTree, () => Task.CompletedTask), CleanAsync);
+
+    [Test]
+    public Task Clean_WhileANodeThatCannotWriteTheStoreRestores_KeepsTheBorrowedCopies() =>
+        AtEachCallAsync(() => RestoreAsync(isTree: false, () => Task.CompletedTask, isDeferred: true), CleanAsync);
 
     [Test]
     public async Task Clean_AfterAnInterruptedRestore_KeepsOnlyTheBorrowedCopyUntilTheFileHasItsOwn()
@@ -121,9 +126,11 @@ internal sealed class RestoreGuardTests(bool hasContainers)
         .At(long.MaxValue);
 
     // The steps of the command. The last one gives the files their own copies, unless it is interrupted.
-    private Task RestoreAsync(bool isTree, Func<Task> archive)
+    private Task RestoreAsync(bool isTree, Func<Task> archive, bool isDeferred = false)
     {
-        var guard = new RestoreGuard(_site.Volume, _site.Contents.Store, Fsid, Fsid, _site.Time);
+        var store = _site.Contents.Store;
+        var guard = new RestoreGuard(
+            _site.Volume, isDeferred ? new DeferredObjects(_site.Volume, store, []) : store, Fsid, Fsid, _site.Time);
         var restorer = new InodeRestorer(_site.Volume, _site.Contents) { IsBorrowing = true };
 
         // A program moves file 10 into the new tree first, so its name is in use. That is reported.
