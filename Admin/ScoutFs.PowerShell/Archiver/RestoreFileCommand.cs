@@ -9,7 +9,7 @@ namespace ScoutFs.PowerShell.Archiver;
 [Cmdlet(VerbsData.Restore, "ScoutFsFile", SupportsShouldProcess = true)]
 [OutputType(typeof(ArchiverResult))]
 [System.ComponentModel.Description(
-    "Restores a deleted file or directory, or an earlier version, from the archive. It never overwrites anything.")]
+    "Restores a deleted file or directory, or an earlier version, from the archive. It never overwrites a file.")]
 [Example(@"Restore-ScoutFsFile S:\deleted.mov", "Undelete")]
 [Example(
     @"Restore-ScoutFsFile S:\film.mov -At (Get-Date).AddDays(-1) -Destination S:\yesterday.mov",
@@ -18,7 +18,8 @@ public sealed class RestoreFileCommand : ArchiverHistoryCmdlet
 {
     /// <summary>The new path.</summary>
     [Parameter(Position = 1, HelpMessage =
-        "The new path, on the volume. It must not exist, except with -Missing. Default: the old path.")]
+        "The new path, on the volume. Without -Missing, it must be unused or an unfinished restore. "
+        + "Default: the old path.")]
     public string? Destination { get; set; }
 
     /// <summary>The version.</summary>
@@ -39,7 +40,7 @@ public sealed class RestoreFileCommand : ArchiverHistoryCmdlet
     public SwitchParameter Missing { get; set; }
 
     /// <summary>Recalls nothing.</summary>
-    [Parameter(HelpMessage = "Leave the data offline until it is read.")]
+    [Parameter(HelpMessage = "Do not recall the data.")]
     public SwitchParameter Offline { get; set; }
 
     /// <summary>Changes nothing.</summary>

@@ -46,6 +46,7 @@ internal static class RebuildCommand
     private static async Task<int> RunAsync(
         ArchiverSession session, string? lost, long? at, bool isJoining, CancellationToken cancellationToken)
     {
+        await session.Volume.RequireAtomicCreationAsync(cancellationToken);
         await session.CombineStoresAsync(cancellationToken);
         var store = new DeferredObjects(
             session.Volume, session.Store, [.. session.Stores.All.Where(one => one.IsReadable)]);
@@ -86,7 +87,8 @@ internal static class RebuildCommand
     // Archivers of earlier formats did not record their progress in every store, and an upgrade does not add it.
     private static async Task<bool> HasHadFullPassAsync(DeferredObjects store, ulong fsid, CancellationToken end)
     {
-        if (await RebuildMark.IsInProgressAsync(store, fsid, end))
+        if (await RebuildMark.IsInProgressAsync(store, fsid, end)
+            || await RebuildMark.IsIncompleteAsync(store, fsid, end))
         {
             await MarkedErrors.NoteAsync(
                 $"Any number of files may be missing: volume {fsid:x16} was itself a rebuild that had not finished. "

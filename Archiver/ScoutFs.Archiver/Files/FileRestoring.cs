@@ -2,6 +2,7 @@ using System;
 using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Linq;
+using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
@@ -24,8 +25,8 @@ internal sealed class FileRestoring(IArchiveVolume volume, FileRecall recall, IF
     // On a volume that is fuller already, they may take this part of the free space.
     private const int FreeDivisor = 10;
 
-    // Blocks that may still be recalled; null before the first batch.
-    private long? _room;
+    /// <summary>Blocks that the command may still recall, for all its paths; null before the first batch.</summary>
+    public StrongBox<long?> Room { get; init; } = new();
 
     /// <summary>No file is recalled. The copies are duplicated within the archive.</summary>
     public bool IsOffline { get; init; }
@@ -43,19 +44,19 @@ internal sealed class FileRestoring(IArchiveVolume volume, FileRecall recall, IF
         foreach (var inode in inodes.Select(found => found.Inode).Where(inode => inode.IsFile))
             recall.Journal.Note(JournalEvent.Restore, inode.Ino, inode.Size);
         var failed = new ConcurrentDictionary<ulong, string?>();
-        _room ??= IsOffline ? 0 : CapacityOf(await volume.GetSpaceAsync(cancellationToken));
+        Room.Value ??= IsOffline ? 0 : CapacityOf(await volume.GetSpaceAsync(cancellationToken));
         var fitting = new List<InodeDescription>();
 
         // Small files first: only those that are online are packed into containers.
         foreach (var file in inodes.OrderBy(file => file.Inode.OfflineBlocks))
         {
-            if ((long)file.Inode.OfflineBlocks > _room)
+            if ((long)file.Inode.OfflineBlocks > Room.Value)
             {
                 OfflineCount++;
                 continue;
             }
 
-            _room -= (long)file.Inode.OfflineBlocks;
+            Room.Value -= (long)file.Inode.OfflineBlocks;
             fitting.Add(file);
         }
 

@@ -18,6 +18,9 @@ internal sealed class RestoreOmissions(CatalogueScan catalogue, NameRules rules)
     // Guarded by itself. Hashes take less memory than paths.
     private readonly HashSet<ulong> _seen = [];
 
+    // By directory: the total length of the names that were reported as left out.
+    private readonly Dictionary<ulong, ulong> _omittedBytes = [];
+
     /// <summary>Notes a path below the top that was restored, or reported as failed. Thread-safe.</summary>
     /// <returns>Whether it is new.</returns>
     public bool See(string path)
@@ -33,24 +36,29 @@ internal sealed class RestoreOmissions(CatalogueScan catalogue, NameRules rules)
         var tree = await CatalogueTree.FindAsync(catalogue, top, time, long.MinValue, end);
         await foreach (var record in tree.ReadAsync(end))
         {
-            foreach (string path in record.Links.Select(link => tree.PathOf(link, rules)).Where(See))
-                report(path, record);
+            foreach (var link in record.Links.Where(link => See(tree.PathOf(link, rules))))
+            {
+                Count(_omittedBytes, link);
+                report(tree.PathOf(link, rules), record);
+            }
         }
     }
 
-    /// <summary>The restored directories, top first, that had entries of which their tree has no record. The size of a
-    /// directory is the total length of its names.</summary>
+    /// <summary>The restored directories, top first, that had entries which are neither in their tree nor reported. The
+    /// size of a directory is the total length of its names.</summary>
     public async Task<List<string>> ListIncompleteAsync(
         IReadOnlyList<InodeRecord> directories, CatalogueTree tree, CancellationToken end)
     {
-        var lengths = new Dictionary<ulong, ulong>();
+        var lengths = new Dictionary<ulong, ulong>(_omittedBytes);
         await foreach (var link in tree.ReadAsync(end).SelectMany(record => record.Links))
-        {
-            int length = NameText.TryEncode(RecordText.Decode(link.Name), out byte[] name) ? name.Length : 0;
-            lengths[link.Directory] = lengths.GetValueOrDefault(link.Directory) + (ulong)length;
-        }
-
+            Count(lengths, link);
         return [.. directories.Where(one => one.Size > lengths.GetValueOrDefault(one.Ino))
             .Select(one => one.Ino == directories[0].Ino ? "" : tree.PathOf(one.Links[0], rules))];
+    }
+
+    private static void Count(Dictionary<ulong, ulong> lengths, LinkRecord link)
+    {
+        int length = NameText.TryEncode(RecordText.Decode(link.Name), out byte[] name) ? name.Length : 0;
+        lengths[link.Directory] = lengths.GetValueOrDefault(link.Directory) + (ulong)length;
     }
 }

@@ -10,6 +10,7 @@ using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Client;
 using ScoutFs.Platform.Text;
+using static ScoutFs.AdminApi.ModeBits;
 
 namespace ScoutFs.Archiver.Rebuilding;
 
@@ -36,12 +37,14 @@ internal sealed class InodeRestorer(IArchiveVolume volume, ContentsArchive conte
     /// <summary>Files only borrow the copies of their records: see <see cref="FileTag.IsBorrowed"/>.</summary>
     public bool IsBorrowing { get; init; }
 
-    /// <summary>Creates an inode under its names, unless the first is in use. A directory is blank until
-    /// <see cref="CompleteAsync"/>; anything else is complete.</summary>
+    /// <summary>Creates an inode under its names, unless the first is in use or an interrupted run has made it. A
+    /// directory is blank until <see cref="CompleteAsync"/>; anything else is complete.</summary>
     /// <exception cref="VolumeCallException">The volume refused a step.</exception>
     public async Task<MadeInode> CreateAsync(
         InodeRecord record, IReadOnlyList<FileName> names, CancellationToken cancellationToken)
     {
+        if (names.Count > 1 && await FindRestoredAsync(record, names, cancellationToken) is { } restored)
+            return new MadeInode(restored, IsNew: false);
         string? damage = null;
         var (ino, isNew) = record.ToState().IsDirectory
             ? await volume.CreateAsync(names[0].DirectoryIno, names[0].Name, record, cancellationToken)
@@ -109,8 +112,8 @@ internal sealed class InodeRestorer(IArchiveVolume volume, ContentsArchive conte
         }
     }
 
-    /// <summary>Gives the file that <see cref="CreateAsync"/> found under the first name what it lacks, unless it has
-    /// other data.</summary>
+    /// <summary>Gives the file that <see cref="CreateAsync"/> has found what it lacks, unless it has other data.
+    /// </summary>
     /// <remarks>A tag proves nothing here, because a running archiver also tags unfinished files.</remarks>
     /// <returns>How far an interrupted run had got, and the result of <see cref="CompleteAsync"/>.</returns>
     public async Task<(RestoreProgress Progress, string? Damage)> ResumeAsync(
@@ -126,8 +129,15 @@ internal sealed class InodeRestorer(IArchiveVolume volume, ContentsArchive conte
         // A crash of the node can come between the links of a complete file. Users may have taken its names since.
         foreach (var (directory, name) in names.Count > 1 ? names : [])
         {
-            if (!isComplete || await volume.FindEntryAsync(directory, name, cancellationToken) == 0)
+            try
+            {
                 await volume.LinkAsync(ino, directory, name, cancellationToken);
+            }
+            catch (VolumeCallException exception) when (isComplete && exception.Fault == VolumeFault.Refused)
+            {
+                if (await volume.FindEntryAsync(directory, name, cancellationToken) == 0)
+                    throw;
+            }
         }
 
         if (!isComplete)
@@ -135,6 +145,21 @@ internal sealed class InodeRestorer(IArchiveVolume volume, ContentsArchive conte
         if (record.IsRetained && !found.Inode.IsRetained)
             await volume.RetainAsync(ino, cancellationToken);
         return (progress, null);
+    }
+
+    // The first name may have been renamed or deleted since. A new inode would then split the links.
+    private async Task<ulong?> FindRestoredAsync(InodeRecord record, IEnumerable<FileName> names, CancellationToken end)
+    {
+        foreach (var (directory, name) in names)
+        {
+            if (await volume.FindEntryAsync(directory, name, end) is > 0 and var ino
+                && await volume.PeekAsync([ino], end) is [var found] && found.Inode.Crtime == record.Crtime
+                && ((found.Inode.Mode ^ record.Mode) & TypeMask) == 0
+                && ProgressOf(found, record) != RestoreProgress.Foreign)
+                return ino;
+        }
+
+        return null;
     }
 
     // A directory that existed, as the root does, has ACLs of its own. They would grant access that the record does

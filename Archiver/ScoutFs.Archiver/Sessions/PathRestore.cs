@@ -2,6 +2,7 @@ using System;
 using System.Collections.Concurrent;
 using System.IO;
 using System.Linq;
+using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
@@ -31,6 +32,10 @@ internal sealed class PathRestore(
     private readonly RestoreGuard _guard =
         new(session.Volume, leases, search.OwnNumber, search.Catalogue.Number, session.Time);
 
+    private readonly StrongBox<long?> _room = new();
+
+    // When the oldest of the selected versions was archived.
+    private long _oldestTime = long.MaxValue;
     private bool _hasArchived;
     private bool _hasSearchedTree;
 
@@ -71,6 +76,7 @@ internal sealed class PathRestore(
     {
         if (await ArchiveAccess.FindOwnerAsync(session.Volume, cancellationToken) is { } owner)
             throw new StoreException(ArchiveAccess.DescribeOwner(owner, session.Store.Name));
+        await session.Volume.RequireAtomicCreationAsync(cancellationToken);
         await (wanted.IsDry ? RestoreAllAsync() : _guard.RunAsync(RestoreAllAsync, cancellationToken));
         if (leases.HasDeferred && _guard.HasBorrowed)
         {
@@ -258,6 +264,7 @@ internal sealed class PathRestore(
         var restoring = new FileRestoring(session.Volume, FileOperations.MakeRecall(session, output.Report), archiving)
         {
             IsOffline = wanted.IsOffline,
+            Room = _room,
         };
 
         // A walk would also find files that are not from this restore, and that a user may not know of.
@@ -283,6 +290,7 @@ internal sealed class PathRestore(
         };
         output.Phase = "creating files";
         _guard.HasBorrowed = !wanted.IsDry;
+        _oldestTime = Math.Min(_oldestTime, wanted.All ? long.MinValue : record.Time);
         if (type.IsDirectory)
         {
             // The version of a directory does not determine its entries.
@@ -296,16 +304,14 @@ internal sealed class PathRestore(
                 record, tree, place, new RestoreMarker(record.Ino, Request), ArchiveAsync, cancellationToken);
 
             // A time at which the directory existed asks for that state, without earlier deletions.
-            if ((at < end && !wanted.All) || !await ReportOmittedAsync(path, history, omissions, cancellationToken))
+            if (at >= end || wanted.All)
+                await ReportOmittedAsync(path, history, omissions, cancellationToken);
+            string others = User is null ? "" : "belong to other users, ";
+            foreach (string below in await omissions.ListIncompleteAsync(restore.Directories, tree, cancellationToken))
             {
-                string others = User is null ? "" : "belong to other users, ";
-                var incomplete = await omissions.ListIncompleteAsync(restore.Directories, tree, cancellationToken);
-                foreach (string below in incomplete)
-                {
-                    output.Note(
-                        $"{Path.Join(path, below)}: It had further entries, which {others}were moved, have expired, "
-                        + "or were not archived by then. \"scoutfs-archiver versions\" lists what the archive has.");
-                }
+                output.Note(
+                    $"{Path.Join(path, below)}: It had further entries, which {others}were moved, have expired, or "
+                    + "were not archived by then. \"scoutfs-archiver versions\" lists what the archive has.");
             }
 
             var found = wanted.IsDry ? [] : await session.Volume.DescribeAsync(restore.Marked, cancellationToken);
@@ -348,7 +354,7 @@ internal sealed class PathRestore(
     }
 
     // The catalogue cannot tell a deletion that began before a cleaning from one that was meant to last.
-    private async Task<bool> ReportOmittedAsync(
+    private async Task ReportOmittedAsync(
         string path, PathHistory history, RestoreOmissions omissions, CancellationToken cancellationToken)
     {
         long count = 0, created = long.MaxValue;
@@ -372,7 +378,6 @@ internal sealed class PathRestore(
 
         if (await search.Catalogue.Coverage.FindGapAsync(created, cancellationToken) is { } gap)
             output.Note(gap);
-        return count > 0;
 
         void Omit(string below, InodeRecord record)
         {
@@ -393,7 +398,11 @@ internal sealed class PathRestore(
         var old = wanted.At is null ? [] : await search.Catalogue.Coverage.Losses.ListAsync(cancellationToken);
         foreach (var loss in search.Losses.UnionBy(old, loss => loss.Seq))
         {
-            if (wanted.At is { } at ? loss.Covers(at) : !isExact && !loss.IsAccepted)
+            // A later time is affected too if it has selected a file that was deleted before the loss ended.
+            bool isOpen = !loss.IsAccepted && search.Losses.Contains(loss);
+            if (wanted.At is { } at
+                ? loss.Covers(at) || (isOpen && at > loss.Until && _oldestTime < loss.Until)
+                : !isExact && !loss.IsAccepted)
                 output.Fail(session.Store.Name, loss.Message);
             else if (!(wanted.At < loss.From))
                 output.Note(loss.Message);

@@ -562,6 +562,13 @@ internal sealed class ClientVolume : IArchiveVolume
             names, BlankModeOf(record), complete, TargetOf(record), record.Device, cancellationToken));
 
     /// <inheritdoc/>
+    public Task RequireAtomicCreationAsync(CancellationToken cancellationToken) => Attempt.CatchAsync(
+        // A node that has the call refuses the empty name.
+        () => CreateAtomicallyAsync(
+            [new(InodeState.RootIno, "")], new() { Ino = 0, Time = 0 }, _ => Task.CompletedTask, cancellationToken),
+        VolumeCallException.IsOfInode);
+
+    /// <inheritdoc/>
     public Task LinkAsync(ulong ino, ulong directory, string name, CancellationToken cancellationToken) =>
         RunAsync(_volume.LinkInodeAsync(ino, directory, name, cancellationToken));
 

@@ -208,6 +208,9 @@ internal interface IArchiveVolume : IDisposable
         Func<ulong, Task> complete,
         CancellationToken cancellationToken);
 
+    /// <summary>Fails if the node is too old for <see cref="CreateAtomicallyAsync"/>. It changes nothing.</summary>
+    Task RequireAtomicCreationAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
     /// <summary>Adds a hard link, unless the inode already has it.</summary>
     Task LinkAsync(ulong ino, ulong directory, string name, CancellationToken cancellationToken);
 

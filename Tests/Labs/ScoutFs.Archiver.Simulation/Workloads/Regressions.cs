@@ -1,10 +1,8 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using System.Text;
 using System.Text.Json.Nodes;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Simulation.Hosts;
 using ScoutFs.Archiver.Simulation.Models;
@@ -46,11 +44,15 @@ internal sealed class Regressions(World world)
         ("stale-tag", 1, one => one.RecallWithStaleTagAsync()),
         ("dropped-member", 1, one => one.RollBackToDroppedMemberAsync()),
         ("reused-directory-number", 1, one => one.FillDirectoryAfterRollbackAsync()),
-        ("partial-directory", 1, one => one.FillAfterRecordedPartialDirectoryAsync()),
-        ("recorded-leftover", 1, one => one.RestoreAfterRecordedLeftoverAsync()),
+        ("partial-directory", 1, one => one.Restores.FillAfterRecordedPartialDirectoryAsync()),
+        ("unarchived-beside-omitted", 1, one => one.Restores.RestoreWithUnarchivedEntryAsync()),
+        ("recorded-leftover", 1, one => one.Restores.RestoreAfterRecordedLeftoverAsync()),
+        ("time-after-loss", 1, one => one.Restores.RestoreTimeAfterLossAsync()),
+        ("recall-budget", 1, one => one.Restores.RestoreManyPathsAsync()),
         ("rebuild-into-rollback", 1, one => one.RebuildIntoRollbackAsync()),
         ("rebuild-unfinished-cloned", 2, one => one.Rebuilds.CopyUnfinishedAsync(isClone: true)),
         ("rebuild-unfinished-rolled-back", 2, one => one.Rebuilds.CopyUnfinishedAsync(isClone: false)),
+        ("rebuild-with-refused-file", 1, one => one.Rebuilds.RetireAfterRefusalAsync()),
         ("rebuild-from-unfinished", 1, one => one.Rebuilds.RebuildFromUnfinishedAsync()),
         ("rebuild-resumed-at-other-time", 1, one => one.Rebuilds.RepeatWithOtherTimeAsync(isInterrupted: true)),
         ("rebuild-repeated-at-other-time", 1, one => one.Rebuilds.RepeatWithOtherTimeAsync(isInterrupted: false)),
@@ -99,6 +101,8 @@ internal sealed class Regressions(World world)
     private RuleHistories Rules => new(world, _node);
 
     private RebuildHistories Rebuilds => new(world, _node);
+
+    private RestoreHistories Restores => new(world, _node);
 
     private Applications Files => new(world, Volume);
 
@@ -434,42 +438,6 @@ internal sealed class Regressions(World world)
         var command = await (restore with { MayFail = true }).RunAsync(world);
         if (open != closed || !command.Prints("wider permissions") || Volume.Find("own/secret") is not null)
             throw new ViolationException("an open directory gets the files of a closed one", $"{command}");
-    }
-
-    // The archiver has recorded the directory that a killed restore made, but not yet the file in it.
-    private async Task FillAfterRecordedPartialDirectoryAsync()
-    {
-        Files.Write("top/sub/file", Applications.SmallBytes);
-        await ExpectAsync(0, _node.RunOnce());
-        Files.Remove("top/sub");
-        string[] fill = ["restore", "--missing", Node.PathOf("top")];
-        var killed = world.Start(_node, fill);
-        _ = await world.Scheduler.RunAsync(TimeSpan.FromMinutes(1), () => Volume.Find("top/sub/file") is not null);
-        killed.Job.Kill();
-        var file = Volume.Find("top/sub/file")!;
-        Volume.Delete(file.Ino);
-        await ExpectAsync(0, _node.RunOnce());
-        Volume.Put(file);
-        var command = await new Request(_node, fill).RunAsync(world);
-        if (command.Job.ExitCode != 0 || command.Prints("further entries"))
-            throw new ViolationException("a repeated restore reports entries that nobody has lost", $"{command}");
-    }
-
-    // A killed restore of release 1.3.4 has left an empty file, and an administrator has changed its mode.
-    private async Task RestoreAfterRecordedLeftoverAsync()
-    {
-        var (original, path) = (Volume.Find("small")!.State, Node.PathOf("small"));
-        Files.Remove("small");
-        await world.PassAsync(TimeSpan.FromMinutes(1));
-        ulong left = Volume.Create(SimVolume.Root, "small", original.Mode);
-        byte[] marker = Encoding.UTF8.GetBytes($"{original.Ino}.{original.DataVersion} {original.Mtime.Seconds} 0");
-        var root = Volume.Inodes[SimVolume.Root];
-        Volume.Put(root with { Xattrs = root.Xattrs.SetItem(UnfinishedFile.XattrOf("small"), marker) });
-        await ExpectAsync(0, _node.RunOnce());
-        await ExpectAsync(1, new Request(_node, "restore", "--missing", path) { MayFail = true });
-        Files.Remove("small");
-        await ExpectAsync(1, new Request(_node, "restore", path) { MayFail = true });
-        await ExpectAsync(0, new Request(_node, "restore", "--version", $"{left}.0", path));
     }
 
     // The volume is an heir of its earlier number, as the target of an interrupted rebuild is.

@@ -76,7 +76,8 @@ internal sealed class VolumeRebuildTests
     }
 
     [Test]
-    public async Task Rebuild_AfterACrashBetweenTheLinksOfAFile_AddsThoseThatAreFree()
+    public async Task Rebuild_OfAFileThatHasOnlyOneOfItsLinks_AddsThoseThatAreFree(
+        [Values("file", "free")] string left)
     {
         await _lost.Volume.LinkAsync(10, 1, "free", None);
         await _lost.Volume.LinkAsync(10, 1, "taken", None);
@@ -86,10 +87,11 @@ internal sealed class VolumeRebuildTests
         Volume.SettingAttributes = _ => { };
         foreach (string note in await Volume.ListNotesAsync(None))
             await Volume.ChangeNotesAsync(null, note.Contains(RebuildCheckpoints.Created) ? [note] : [], None);
-        Volume.Rename(NewIno, "file");
+        Volume.Rename(NewIno, left);
         Volume.Write(NewIno + 1, "taken", [7]);
 
         Assert.That((await RebuildAsync()).FaultCount, Is.Zero);
+        Assert.That(await Volume.FindEntryAsync(1, "file", None), Is.EqualTo(NewIno));
         Assert.That(await Volume.FindEntryAsync(1, "free", None), Is.EqualTo(NewIno));
         Assert.That(await Volume.FindEntryAsync(1, "taken", None), Is.EqualTo(NewIno + 1));
     }
