@@ -121,9 +121,12 @@ internal sealed class CacheRecovery(TapePool pool)
         await Cache.WriteMarkAsync(last.Label.Store, mayPack: checkpoint?.Index is not null, end);
         foreach (string key in new[] { TapeKeys.Recovering, Installed, TapeCheckpoint.Key })
             await Cache.DeleteAsync(key, end);
-        var at = DateTimeOffset.FromUnixTimeMilliseconds(last.Checkpoint?.Sequence ?? last.Sequence);
+        var written = DateTimeOffset.FromUnixTimeMilliseconds(last.Checkpoint?.Sequence ?? last.Sequence);
+        string at = checkpoint is { TakenAt: null }
+            ? $"the start of the flush that ended at {written:u}"
+            : $"{checkpoint?.TakenAt ?? written:u}";
         return string.Join(' ', [
-            $"The cache has the archive as of {at:u}, from {last.Barcode}.",
+            $"The cache has the archive as of {at}, from {last.Barcode}.",
             "If data went to tape later, its cartridge is not in the library: import it, empty the cache, and repeat.",
             .. gaps,
             "Run \"scoutfs-archiver run --once\" and \"verify\", or \"rebuild\" if the volume is lost too."]);

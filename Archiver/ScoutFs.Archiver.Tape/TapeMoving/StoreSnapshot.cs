@@ -19,7 +19,7 @@ namespace ScoutFs.Archiver.TapeMoving;
 /// <summary>The unversioned objects of a store, such that the catalogue has all that the others refer to.</summary>
 /// <remarks>File data is queued before a part names it. A checkpoint is therefore complete once this snapshot, and a
 /// later listing of the queue, are on tape.</remarks>
-internal sealed class StoreSnapshot(TapeCache cache) : IDisposable
+internal sealed class StoreSnapshot(TapeCache cache, TimeProvider time) : IDisposable
 {
     // New parts are soon merged away, so the small ones are copied.
     private const long MaxCopiedBytes = 256 << 20;
@@ -28,6 +28,7 @@ internal sealed class StoreSnapshot(TapeCache cache) : IDisposable
     private readonly Dictionary<BundleEntry, long> _offsets = [];
     private readonly Dictionary<string, TapePlace> _places = [];
     private PlaceManifest? _index;
+    private DateTimeOffset _takenAt;
 
     /// <summary>The folders outside the volumes.</summary>
     public static string[] RootFolders { get; } = [.. RootPrefixes(areFolders: true)];
@@ -53,6 +54,7 @@ internal sealed class StoreSnapshot(TapeCache cache) : IDisposable
     /// <summary>Takes the snapshot.</summary>
     public async Task TakeAsync(CancellationToken end)
     {
+        _takenAt = time.GetUtcNow();
         List<string> root = [.. RootPrefixes(areFolders: false)];
         foreach (string folder in RootFolders)
             root.AddRange(await ListAsync(folder, end));
@@ -109,6 +111,7 @@ internal sealed class StoreSnapshot(TapeCache cache) : IDisposable
         var checkpoint = new TapeCheckpoint([.. Parts.Except(_index?.Runs.Select(run => run.Key) ?? [])], cartridges)
         {
             Index = _index,
+            TakenAt = _takenAt,
             Places = [.. Parts.Select(key => WrittenParts.GetValueOrDefault(key) ?? _places.GetValueOrDefault(key))
                 .OfType<TapePlace>()],
         };

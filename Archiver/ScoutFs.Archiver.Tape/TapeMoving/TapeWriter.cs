@@ -127,7 +127,7 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
 
     private async Task<bool> TryFlushAsync(bool isForced, CancellationToken end)
     {
-        using var snapshot = new StoreSnapshot(Cache);
+        using var snapshot = new StoreSnapshot(Cache, pool.Time);
         await snapshot.TakeAsync(end);
         using var plan = new WritePlan(pool.Settings);
         await foreach (var marker in Cache.ListAsync(TapeKeys.Queue, end))

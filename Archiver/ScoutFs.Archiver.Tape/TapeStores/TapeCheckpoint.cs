@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 
 namespace ScoutFs.Archiver.TapeStores;
@@ -15,4 +16,8 @@ internal sealed record TapeCheckpoint(IReadOnlyList<string> Parts, IReadOnlyList
 
     /// <summary>Where the parts and the runs of the index are; null in the checkpoint of an earlier release.</summary>
     public IReadOnlyList<TapePlace>? Places { get; init; }
+
+    /// <summary>When its snapshot began, so it has all that the store had then; null in the checkpoint of an earlier
+    /// release.</summary>
+    public DateTimeOffset? TakenAt { get; init; }
 }

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Globalization;
 using System.Linq;
 using System.Text;
 using System.Threading.Tasks;
@@ -49,6 +50,8 @@ internal sealed class OperationCases(TapeAdministrator admin) : TapeHistory(admi
         Case("12-cache/smaller-than-recall", one => one.RecallMoreThanCacheAsync()),
         Case("12-cache/late-replication", one => one.ReplicateLateAsync()),
         Case("12-cache/lost", one => one.LoseCacheAsync()),
+        Case("12-cache/lost-after-long-flush", one => one.RecoverLongFlushAsync()),
+        Case("12-cache/lost-without-snapshot-time", one => one.RecoverWithoutTimeAsync()),
         Case("12-cache/lost-with-newest-in-port", one => one.RecoverWithoutImportAsync()),
         .. from line in new[] { "tape flush", $"tape repack {First}" }
            from change in new[] { "deleted", "repaired" }
@@ -341,6 +344,41 @@ internal sealed class OperationCases(TapeAdministrator admin) : TapeHistory(admi
         _ = await Admin.RunAsync("verify");
         await Admin.InsistAsync("run --once");
         await EndAsync();
+    }
+
+    private async Task RecoverLongFlushAsync()
+    {
+        await BeginAsync();
+        _ = await QueueAsync();
+        World.Scheduler.Now += TimeSpan.FromHours(1);
+        var (start, firstWrite) = (World.Scheduler.Now, default(DateTimeOffset?));
+        Observe(call =>
+        {
+            if (call.Task.Operation != Operation.Write)
+                return;
+            firstWrite ??= World.Scheduler.Now;
+            call.Unit.Spend(World.Scheduler.Now - call.Unit.BusyUntil + TimeSpan.FromSeconds(20));
+        });
+        _ = await ExpectAsync(0, "tape flush");
+        World.RestoreBackup(new(Cache.Name));
+        var recover = await ExpectAsync(0, "tape recover", "as of ");
+        string text = string.Concat(recover.Job.Output).Split("as of ")[1].Split(',')[0];
+        var at = DateTimeOffset.ParseExact(text, "u", CultureInfo.InvariantCulture);
+        Require(at > start.AddSeconds(-1) && at <= firstWrite, "the time is not that of the snapshot", recover);
+    }
+
+    // The checkpoint lacks the time, like that of an earlier release, and has a field that this one does not know.
+    private async Task RecoverWithoutTimeAsync()
+    {
+        const string Key = "scoutfs-tape/checkpoint.json";
+        await BeginAsync();
+        _ = Room.TryTakeOut(Room[Second]);
+        World.RestoreBackup(new(Cache.Name));
+        _ = await ExpectAsync(1, "tape recover", Second);
+        string json = Encoding.UTF8.GetString(Cache[Key]!.Bytes).Replace("taken_at", "other", StringComparison.Ordinal);
+        Cache.Replace(Key, new(Encoding.UTF8.GetBytes(json), 0));
+        Admin.Bring(Cache, Room[Second]);
+        _ = await ExpectAsync(0, "tape recover", "as of the start of the flush that ended at");
     }
 
     private async Task RecoverWithoutImportAsync()
