@@ -272,11 +272,14 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
         if (await Cache.FindCurrentAsync(marker, end) is { } entry)
             return entry;
 
-        // The pointer of a recent write may be yet to come.
         if (pool.Time.GetUtcNow() - TapeKeys.TimeOf(marker) <= MaxPublishTime
             && !await Cache.HasTombstoneAsync(marker, end))
-            return null;
-        if (!wasPublished || await Cache.IsDeadAsync(marker, end))
+        {
+            // The pointer of a recent write may be yet to come, but a damaged one may have named this version.
+            if (!await Cache.IsPointerDamagedAsync(marker.Key, end))
+                return null;
+        }
+        else if (!wasPublished || await Cache.IsDeadAsync(marker, end))
         {
             await Cache.DropAsync(marker, end);
             return null;

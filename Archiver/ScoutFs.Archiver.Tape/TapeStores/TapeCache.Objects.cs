@@ -41,6 +41,11 @@ internal sealed partial class TapeCache
         BundleEntry.TryParse(await medium.ReadTextAsync(TapeKeys.Pointers + key, end) ?? "") is { } entry
         && entry.Key == key ? entry : null;
 
+    /// <summary>Whether a key has no current version, and a pointer file that is damaged.</summary>
+    public async Task<bool> IsPointerDamagedAsync(string key, CancellationToken end) =>
+        await medium.ReadTextAsync(TapeKeys.Pointers + key, end) is { } text && BundleEntry.TryParse(text)?.Key != key
+        && await FindAsync(key, end) is null;
+
     /// <summary>A version with its checksum; null unless it is the current one.</summary>
     public async Task<BundleEntry?> FindCurrentAsync(BundleEntry entry, CancellationToken end) =>
         await FindAsync(entry.Key, end) is { } current && current.Version == entry.Version ? current : null;

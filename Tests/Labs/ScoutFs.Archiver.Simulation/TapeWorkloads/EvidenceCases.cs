@@ -29,7 +29,8 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
     [
         Case("12-evidence/pointer-missing", one => one.LosePointerAsync(null)),
         Case("12-evidence/pointer-damaged", one => one.LosePointerAsync(new([0], 0))),
-        Case("12-evidence/pointer-damaged-before-tape", one => one.DamageQueuedPointerAsync()),
+        Case("12-evidence/pointer-damaged-before-tape", one => one.DamageQueuedPointerAsync(3)),
+        Case("12-evidence/pointer-damaged-when-new", one => one.DamageQueuedPointerAsync(0)),
         Case("12-evidence/pointer-has-other-checksum", one => one.RecallWithWrongPointerAsync()),
         Case("12-evidence/lock-of-killed-mover", one => one.InheritLockAsync()),
         Case("12-evidence/part-damaged-in-cache", one => one.RepackDamagedPartAsync()),
@@ -116,11 +117,11 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
         await EndAsync();
     }
 
-    private async Task DamageQueuedPointerAsync()
+    private async Task DamageQueuedPointerAsync(int ageDays)
     {
         await BeginAsync();
         _ = await QueueAsync(1);
-        World.Scheduler.Now += TimeSpan.FromDays(3);
+        World.Scheduler.Now += TimeSpan.FromDays(ageDays);
         Admin.Guarantees.Damage(
             () => Cache.Replace($"tape/pointers/{Admin.Volume.Find("new1")!.Tag!.Copy!.Key}", new([0], 0)));
         _ = await ExpectAsync(1, "tape flush", "are damaged");
