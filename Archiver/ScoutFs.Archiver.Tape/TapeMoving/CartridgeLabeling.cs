@@ -41,12 +41,15 @@ internal sealed class CartridgeLabeling(TapePool pool)
 
         return await WriteAsync(barcode, WhyNot, end);
 
-        string? WhyNot(MountedTape tape) => tape switch
+        string? WhyNot(MountedTape tape, bool hasLostData) => tape switch
         {
             { Label.IsOfTest: true } => null,
             { Label: { } old } when used.Exists(
                 one => one.Barcode == old.Barcode && (one.Label.Store is "" || one.Label.Store == old.Store)) =>
                 $"The cartridge is {old.Barcode}, which this store uses. Nothing was written.",
+            { Label: { } old } when hasLostData && old.Store != eraseStore =>
+                "It has had data of this store, but now ends after its label. Nothing was written. To give that data "
+                + $"up and write a new label, add --erase-store {old.Store}.",
             { Label: { } old } when old.Store != eraseStore =>
                 $"It has data of the store \"{old.StoreName}\". \"scoutfs-archiver tape scan\" reads it, or after "
                 + $"the loss of a cache, \"tape recover\". To destroy the data, add --erase-store {old.Store}.",
@@ -101,7 +104,7 @@ internal sealed class CartridgeLabeling(TapePool pool)
         long withdrawals = pool.Withdrawals;
         if (isOld)
             await repack.RequireUnneededAsync(old, end);
-        string result = await WriteAsync(barcode, WhyNot, end);
+        string result = await WriteAsync(barcode, (tape, _) => WhyNot(tape), end);
 
         await foreach (var entry in pool.Cache.ListEntriesAsync(old.Label, end))
         {
@@ -121,20 +124,30 @@ internal sealed class CartridgeLabeling(TapePool pool)
             : null;
     }
 
-    private async Task<string> WriteAsync(string barcode, Func<MountedTape, string?> whyNot, CancellationToken end)
+    // The second argument of whyNot tells that the cartridge has lost all that followed its label.
+    private async Task<string> WriteAsync(
+        string barcode, Func<MountedTape, bool, string?> whyNot, CancellationToken end)
     {
         string store = await pool.Cache.RequireStoreIdAsync(end), id = $"{UniqueIds.New():n}";
         var label = new TapeLabel(store, pool.Name, barcode, id, await pool.NextSequenceAsync(end));
         var checkpoint = await pool.FindLastCheckpointAsync(end);
         await pool.Library.UseAsync(barcode, "labeling", async tape =>
         {
-            // The label of an interrupted command stays, because a WORM cartridge takes no other.
+            // The label of an interrupted command stays, because a WORM cartridge takes no other. One that has had
+            // data must not, because the places of that data would count again.
             await tape.IdentifyAsync();
-            if (tape is { Label: { } own, HasPartitions: false }
-                && (own.Store, own.Barcode) == (label.Store, barcode) && await tape.EndsBeforeAsync(1))
-                label = own;
+            var alone = tape is { Label: { } own, HasPartitions: false }
+                && (own.Store, own.Barcode) == (label.Store, barcode) && await tape.EndsBeforeAsync(1) ? own : null;
+            if (alone is not null && !await HasHadDataAsync(alone, end))
+            {
+                label = alone;
+            }
             else
-                await tape.RelabelAsync(label, () => end.IsCancellationRequested ? Canceled : whyNot(tape), checkpoint);
+            {
+                await tape.RelabelAsync(
+                    label, () => end.IsCancellationRequested ? Canceled : whyNot(tape, alone is not null), checkpoint);
+            }
+
             var cartridge = new Cartridge(label, CartridgeState.Open, [])
             {
                 Sequence = label.Sequence,
@@ -144,4 +157,9 @@ internal sealed class CartridgeLabeling(TapePool pool)
         }, end);
         return "It is labeled, and ready for data.";
     }
+
+    // The copies of its indexes show it if its record is lost.
+    private async Task<bool> HasHadDataAsync(TapeLabel label, CancellationToken end) =>
+        (await pool.Cache.FindCartridgeAsync(label.Barcode, end) is { LastFile: > 0 } known && known.Label == label)
+        || await pool.Cache.ListIndexesAsync(label, end) is not [];
 }

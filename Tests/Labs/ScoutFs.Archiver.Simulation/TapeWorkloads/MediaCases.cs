@@ -48,6 +48,9 @@ internal sealed class MediaCases(TapeAdministrator admin) : TapeHistory(admin)
         Case("06-label/unreadable", one => one.LoseLabelAsync()),
         Case("06-label/write-protected", one => one.ProtectAsync()),
         Case("06-label/interrupted-reuse", one => one.VerifyHalfReusedAsync()),
+        .. from record in new[] { "kept", "damaged", "missing" }
+           select Case($"06-label/only-label-left/record-{record}", one => one.LabelTruncatedAsync(record)),
+        Case("06-label/only-label-left/reuse", one => one.ReuseTruncatedAsync()),
         Case("06-label/worm", one => one.UseWormAsync()),
         Case("06-label/cleaning", one => one.LabelCleanerAsync("CLN001L1")),
         Case("06-label/unmarked-cleaning", one => one.LabelCleanerAsync("X001L9")),
@@ -357,6 +360,49 @@ internal sealed class MediaCases(TapeAdministrator admin) : TapeHistory(admin)
         _ = await ExpectAsync(1, $"tape verify {First}", "was interrupted");
         _ = await ExpectAsync(0, "tape flush");
         _ = await ExpectAsync(0, $"tape reuse {First}");
+        await EndAsync();
+    }
+
+    // As "mt fsf 1; mt erase" does.
+    private void EraseAfterLabel()
+    {
+        _ = Room.TryTakeOut(Room[First]);
+        Admin.Guarantees.Damage(() => Room[First].Truncate(2));
+        Admin.Bring(Cache, Room[First]);
+    }
+
+    private async Task LabelTruncatedAsync(string record)
+    {
+        await BeginAsync();
+        _ = await ExpectAsync(0, "recall ~");
+        _ = await ExpectAsync(0, "tape flush --evict");
+        EraseAfterLabel();
+        if (record != "kept")
+            Cache.Replace($"tape/cartridges/{First}", record == "damaged" ? new([0], 0) : null);
+        if (record != "missing")
+            _ = await ExpectAsync(0, $"tape forget {First}");
+        var label = await Admin.RunAsync($"tape label {First}");
+        if (record != "missing")
+            _ = await Admin.RunAsync("release ~");
+        Require(label.Job.ExitCode == 1 && Prints(label, "ends after its label"), "the old label is kept", label);
+        string id = label.Job.Output.First(line => line.Contains("--erase-store", StringComparison.Ordinal))
+            .Split(' ')[^1].TrimEnd('.');
+        _ = await ExpectAsync(0, $"tape label {First} --erase-store {id}");
+        _ = await Admin.RunAsync("release ~");
+        Require(Admin.Volume.Files.All(file => file.Offline == 0), "a file without a copy is released");
+        _ = await Admin.RunAsync("verify");
+        await Admin.InsistAsync("run --once");
+        await EndAsync();
+    }
+
+    private async Task ReuseTruncatedAsync()
+    {
+        await BeginAsync();
+        _ = await ExpectAsync(0, $"tape repack {First}");
+        EraseAfterLabel();
+        var label = Room[First].Objects[0];
+        _ = await ExpectAsync(0, $"tape reuse {First}");
+        Require(!ReferenceEquals(Room[First].Objects[0], label), "the old label is kept");
         await EndAsync();
     }
 
