@@ -74,7 +74,9 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
             Skipped.LastFile + 1,
             IsBackground);
         _hasFaults |= last != _found.LastFile;
-        for (int file = last + 1; file <= cartridge.LastFile; file++)
+
+        // The cartridge's record may have been lost, so the copies of the indexes tell which files it has had.
+        foreach (int file in (await Cache.ListIndexesAsync(cartridge.Label, end)).Where(file => file > last))
         {
             foreach (var member in await Cache.FindMembersAsync(cartridge.Label, file, end) ?? [])
                 await CondemnAsync(member, end);

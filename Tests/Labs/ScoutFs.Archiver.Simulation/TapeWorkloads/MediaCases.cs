@@ -51,6 +51,7 @@ internal sealed class MediaCases(TapeAdministrator admin) : TapeHistory(admin)
         .. from record in new[] { "kept", "damaged", "missing" }
            select Case($"06-label/only-label-left/record-{record}", one => one.LabelTruncatedAsync(record)),
         Case("06-label/only-label-left/reuse", one => one.ReuseTruncatedAsync()),
+        Case("06-label/only-label-left/scan", one => one.ScanTruncatedAsync()),
         Case("06-label/worm", one => one.UseWormAsync()),
         Case("06-label/cleaning", one => one.LabelCleanerAsync("CLN001L1")),
         Case("06-label/unmarked-cleaning", one => one.LabelCleanerAsync("X001L9")),
@@ -390,6 +391,21 @@ internal sealed class MediaCases(TapeAdministrator admin) : TapeHistory(admin)
         _ = await ExpectAsync(0, $"tape label {First} --erase-store {id}");
         _ = await Admin.RunAsync("release ~");
         Require(Admin.Volume.Files.All(file => file.Offline == 0), "a file without a copy is released");
+        _ = await Admin.RunAsync("verify");
+        await Admin.InsistAsync("run --once");
+        await EndAsync();
+    }
+
+    private async Task ScanTruncatedAsync()
+    {
+        await BeginAsync();
+        _ = await ExpectAsync(0, "recall ~");
+        _ = await ExpectAsync(0, "tape flush --evict");
+        EraseAfterLabel();
+        Cache.Replace($"tape/cartridges/{First}", new([0], 0));
+        var scan = await Admin.RunAsync($"tape scan {First}");
+        _ = await Admin.RunAsync("release ~");
+        Require(scan.Job.ExitCode == 1 && Prints(scan, "are unreadable"), "the scan misses the loss", scan);
         _ = await Admin.RunAsync("verify");
         await Admin.InsistAsync("run --once");
         await EndAsync();
