@@ -1,5 +1,10 @@
+using System;
 using System.Collections.Generic;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Volume.Blocks;
 
 namespace ScoutFs.Cli.Clusters;
 
@@ -18,6 +23,10 @@ internal sealed record ClusterRequest(string Name, string Meta, string Data, str
 
     /// <summary>Enable and start the service.</summary>
     public bool UsesService { get; init; } = true;
+
+    /// <summary>Opens a device to find out what it holds.</summary>
+    public Func<string, CancellationToken, Task<IBlockDevice>> OpenDevice { get; init; } =
+        CliDevices.OpenForReadingAsync;
 
     /// <summary>The value of a mount option; null if it is not given.</summary>
     public string? Find(string name) => ClusterSettings.ValueOf(Options, name);

@@ -28,6 +28,8 @@ namespace ScoutFs.Cli.Clusters;
 /// <param name="request">What to set up.</param>
 internal sealed class ClusterSetup(CliConsole console, ClusterHost host, ClusterRequest request)
 {
+    private const string UnreadableAdvice = "Nothing was changed. Check the device and its paths, and try again.";
+
     /// <summary>Creates the cluster and joins it.</summary>
     /// <param name="format">The new volume; null: the devices have one, which is kept.</param>
     /// <param name="isForced">The new volume may overwrite what the devices hold.</param>
@@ -158,12 +160,16 @@ internal sealed class ClusterSetup(CliConsole console, ClusterHost host, Cluster
         {
             return await ClusterVolume.ReadAsync(request, cancellationToken);
         }
+        catch (VolumeException exception) when (exception.Error == FsError.Io)
+        {
+            throw new VolumeException(exception.Error, $"{exception.Message} {UnreadableAdvice}");
+        }
         catch (VolumeException exception) when (isRequired)
         {
             throw new VolumeException(
                 exception.Error, $"{exception.Message} To create a volume, name each quorum member with --node.");
         }
-        catch (VolumeException)
+        catch (VolumeException exception) when (FsErrorTable.ClassOf(exception.Error) != FsErrorClass.Environment)
         {
             // Formatting refuses devices that hold half a volume, or anything else that it recognises.
             await RequireUnmountedAsync(cancellationToken);
@@ -195,8 +201,15 @@ internal sealed class ClusterSetup(CliConsole console, ClusterHost host, Cluster
     {
         foreach (string path in new[] { request.Meta, request.Data })
         {
-            await using var device = await CliDevices.OpenForReadingAsync(path, cancellationToken);
-            if (await StandaloneOwnership.InspectAsync(device, cancellationToken) is { Use.Holders: [var holder, ..] })
+            await using var device = await request.OpenDevice(path, cancellationToken);
+            var (error, use) = await StandaloneOwnership.InspectAsync(device, cancellationToken);
+            if (FsErrorTable.ClassOf(error) == FsErrorClass.Environment)
+            {
+                throw new VolumeException(
+                    error, $"Cannot check whether {path} is in use: {FsErrorTable.TextOf(error)}. {UnreadableAdvice}");
+            }
+
+            if (use is { Holders: [var holder, ..] })
             {
                 throw new VolumeException(
                     FsError.VolumeInUse,

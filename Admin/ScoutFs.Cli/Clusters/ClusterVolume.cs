@@ -2,7 +2,6 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Runtime.Security;
 using ScoutFs.Volume.Blocks;
@@ -29,8 +28,8 @@ internal sealed record ClusterVolume(
     /// <exception cref="VolumeException">The devices do not hold one volume, or cannot be read.</exception>
     public static async Task<ClusterVolume> ReadAsync(ClusterRequest request, CancellationToken cancellationToken)
     {
-        await using var meta = await CliDevices.OpenForReadingAsync(request.Meta, cancellationToken);
-        await using var data = await CliDevices.OpenForReadingAsync(request.Data, cancellationToken);
+        await using var meta = await request.OpenDevice(request.Meta, cancellationToken);
+        await using var data = await request.OpenDevice(request.Data, cancellationToken);
         var super = await OfflineVolume.ReadSupersAsync(
             meta, data, AlignedBuffer.Create(FormatConstants.SmallBlockBytes), cancellationToken);
         using var records = new QuorumRecords(meta, super);

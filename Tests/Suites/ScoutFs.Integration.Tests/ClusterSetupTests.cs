@@ -15,6 +15,9 @@ using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Runtime.Security;
 using ScoutFs.Testing;
 using ScoutFs.Testing.Time;
+using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Offline.Mkfs;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Integration.Tests;
 
@@ -126,6 +129,41 @@ internal sealed class ClusterSetupTests
         }
     }
 
+    // Without a data superblock, only the check for holders reads the metadata device's superblock a second time.
+    [TestCase(0, true)]
+    [TestCase(1, false)]
+    public async Task Init_ForcedWhenOneReadFails_KeepsTheVolume(int failing, bool hasDataSuper)
+    {
+        _ = (await _first.InitAsync(_nodes, "-A", Slot0, NoService)).Expect(0);
+        var request = new ClusterRequest(_first.Name, _images.Meta, _images.Data, _first.MountPoint)
+        {
+            Options = ["quorum_slot_nr=0"],
+            UsesService = false,
+        };
+        var volume = await ClusterVolume.ReadAsync(request, CancellationToken.None);
+        if (!hasDataSuper)
+        {
+            await using var data = File.OpenWrite(_images.Data);
+            await data.WriteAsync(new byte[128 << 10]);
+        }
+
+        byte[] before = await CliImages.HeadAsync(_images.Meta);
+        int reads = 0;
+        request = request with
+        {
+            OpenDevice = async (path, token) => new FailingDevice(
+                await CliDevices.OpenForReadingAsync(path, token), () => path == _images.Meta && reads++ == failing),
+        };
+        var console = new CliConsole(Stream.Null, TextWriter.Null, false, false, TimeProvider.System);
+        var setup = new ClusterSetup(console, new ClusterHost(_first.ConfigurationFile, _first), request);
+        var format = new FormatRequest { Slots = [.. volume.Slots], AllowSmall = true };
+
+        await Assert.ThatAsync(
+            () => setup.InitAsync(format, isForced: true, CancellationToken.None),
+            Throws.TypeOf<VolumeException>().With.Message.Contains("input/output").And.Message.Contains("Nothing was"));
+        Assert.That(await CliImages.HeadAsync(_images.Meta), Is.EqualTo(before));
+    }
+
     [Test]
     public async Task Init_ExistingVolume_IsKeptAndAdmitsOnlyHostsWithTheToken()
     {
@@ -196,5 +234,14 @@ internal sealed class ClusterSetupTests
             if (value?.Contains(word, StringComparison.Ordinal) == true)
                 stop.Cancel();
         }
+    }
+
+    private sealed class FailingDevice(IBlockDevice device, Func<bool> fails) : PassingDevice(device), IAsyncDisposable
+    {
+        public override ValueTask<FsError> ReadAsync(
+            long offsetBytes, Memory<byte> buffer, CancellationToken cancellationToken) =>
+            fails() ? new(FsError.Io) : base.ReadAsync(offsetBytes, buffer, cancellationToken);
+
+        ValueTask IAsyncDisposable.DisposeAsync() => Inner.DisposeAsync();
     }
 }
