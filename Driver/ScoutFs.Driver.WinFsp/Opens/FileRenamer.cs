@@ -223,11 +223,13 @@ internal sealed class FileRenamer(
         return NtStatus.Success;
     }
 
-    // Both names are links to the same file: remove the one through which it was opened.
+    // Both names are links to the same file: remove the one through which it was opened. If the other has been removed
+    // since the lookup, the result is FileInvalid, and the next attempt is an ordinary rename.
     private async ValueTask<NtStatus> GiveUpNameAsync(
         OpenFile file, VolumeEntry name, VolumeEntry other, FoundPath target, CancellationToken cancellationToken)
     {
-        var error = await _fs.UnlinkAsync(name.Directory, name.Name, isRmdir: false, cancellationToken, file.Ino);
+        var error = await _fs.UnlinkAsync(
+            name.Directory, name.Name, isRmdir: false, cancellationToken, file.Ino, keepsFile: true);
         return error == FsError.None
             ? await MovedAsync(file, target.Path, other, target, cancellationToken)
             : RenameStatus(error);

@@ -12,12 +12,14 @@ namespace ScoutFs.Volume.Inodes;
 /// <param name="isRmdir">True for rmdir, false for unlink.</param>
 /// <param name="now">Time of the call.</param>
 /// <param name="ino">Inode that the name must refer to; 0 for any.</param>
+/// <param name="keepsFile">Whether the inode must have another link.</param>
 public struct UnlinkOperation(
-    ulong directory, ReadOnlyMemory<byte> name, bool isRmdir, Timespec now, ulong ino = 0) : IOperation
+    ulong directory, ReadOnlyMemory<byte> name, bool isRmdir, Timespec now, ulong ino = 0, bool keepsFile = false)
+    : IOperation
 {
     /// <summary>
     /// None; NotFound, NotDirectory, IsDirectory, NotEmpty, NotPermitted under retention, Corrupt; Stale if the name
-    /// refers to an unexpected inode.
+    /// refers to an unexpected inode, or is the last link of a file that must be kept.
     /// </summary>
     public FsError Error { get; private set; }
 
@@ -95,6 +97,8 @@ public struct UnlinkOperation(
             return FsError.NotEmpty;
         if (item.Nlink == 0U)
             return FsError.Corrupt;
+        if (keepsFile && item.Nlink == 1U)
+            return FsError.Stale;
         return InodeAccess.IsRetained(item) ? FsError.NotPermitted : FsError.None;
     }
 }

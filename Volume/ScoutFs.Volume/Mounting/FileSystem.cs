@@ -190,15 +190,13 @@ public sealed partial class FileSystem : IDisposable
     /// <param name="isRmdir">True for rmdir, false for unlink.</param>
     /// <param name="cancellationToken">Cancels a wait.</param>
     /// <param name="ino">Inode that the name must refer to, or the call fails with Stale; 0 for any.</param>
+    /// <param name="keepsFile">Whether to fail with Stale instead of removing the last link.</param>
     public async ValueTask<FsError> UnlinkAsync(
-        ulong directory,
-        ReadOnlyMemory<byte> name,
-        bool isRmdir,
-        CancellationToken cancellationToken,
-        ulong ino = 0)
+        ulong directory, ReadOnlyMemory<byte> name, bool isRmdir, CancellationToken cancellationToken,
+        ulong ino = 0, bool keepsFile = false)
     {
         var (error, done) = await _runner.RunAsync(
-            new UnlinkOperation(directory, name, isRmdir, Now, ino), cancellationToken);
+            new UnlinkOperation(directory, name, isRmdir, Now, ino, keepsFile), cancellationToken);
         if (error == FsError.None && done.LinksLeft == 0)
             _mount.Deletion.Start(done.Ino);
         return error;

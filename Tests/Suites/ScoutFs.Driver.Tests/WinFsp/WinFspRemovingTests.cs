@@ -137,6 +137,27 @@ internal sealed class WinFspRemovingTests : WinFspFixture
     }
 
     [Test]
+    public async Task Rename_OfTwoLinksOverEachOtherConcurrently_KeepsTheFile()
+    {
+        ulong ino = await CreateAsync("a");
+        _ = await Fs.LinkAsync(ino, Root, Name("b"), false, None);
+        var (a, b) = (await OpenAsync(@"\a"), await OpenAsync(@"\b"));
+
+        // Both find their target before either can change anything.
+        Assert.That(await Node.Mount.FreezeAsync(), Is.EqualTo(FsError.None));
+        var renames = Task.WhenAll(
+            Windows.Renamer.RenameAsync(a, @"\b", true, None).AsTask(),
+            Windows.Renamer.RenameAsync(b, @"\a", true, None).AsTask());
+        Node.Mount.Thaw();
+
+        Assert.That(await renames, Is.All.EqualTo(NtStatus.Success));
+        Assert.That((await InodeAsync(ino)).Nlink.Value, Is.EqualTo(1));
+        await CloseAsync(a);
+        await CloseAsync(b);
+        Assert.That(await ListAsync(@"\"), Has.Count.EqualTo(1));
+    }
+
+    [Test]
     public async Task File_ThatWasRenamedWhileOpen_IsDeletedUnderItsNewName()
     {
         var file = await MakeAsync(@"\f");
