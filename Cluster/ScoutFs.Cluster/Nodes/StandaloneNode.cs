@@ -126,7 +126,7 @@ public sealed class StandaloneNode : IMountedNode
             return (error, null, message);
         var slots = QuorumSlot.Of(super.QuorumConfig);
         var here = slots.Where(options.IsSlotHere).ToArray();
-        int slot = options.Slot ?? (here.Length == 1 ? here : slots).Select(static slot => slot.Nr).FirstOrDefault();
+        int slot = options.Slot ?? (here.Length > 0 ? here : slots).Select(static slot => slot.Nr).FirstOrDefault();
         ulong rid = options.Rid ?? prng.Fork("rid").NextUInt64();
         rid = rid is 0 or ulong.MaxValue ? 1 : rid;
 

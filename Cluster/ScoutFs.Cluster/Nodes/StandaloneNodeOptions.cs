@@ -10,7 +10,7 @@ namespace ScoutFs.Cluster.Nodes;
 /// <summary>Options of a node in standalone mode.</summary>
 public sealed record StandaloneNodeOptions
 {
-    /// <summary>Quorum slot to use, 0..14; null: this host's slot, or else the first configured one.</summary>
+    /// <summary>Quorum slot to use, 0..14; null: this host's first slot, or else the first configured one.</summary>
     public int? Slot { get; init; }
 
     /// <summary>Returns whether a quorum slot's address belongs to this host.</summary>

@@ -164,7 +164,8 @@ internal static class NodeOptionTable
             "quorum slot of this node") with
         {
             IsSingle = true,
-            Default = "the first configured slot; in cluster mode, the one with this host's address",
+            Default = "the slot with this host's address; in standalone mode, the first such slot, or else the first "
+                + "configured slot",
         },
         NodeOption.Number(
             "srch_compact_delay_ms", 1000, 60_000,

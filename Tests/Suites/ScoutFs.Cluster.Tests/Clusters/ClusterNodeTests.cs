@@ -512,7 +512,7 @@ internal sealed class ClusterNodeTests
 
     // They would trust its record for some seconds only, and then cut it off.
     [Test]
-    public void Node_ThatHasAVolumeAlone_SendsHeartbeatsWhereOthersReachIt()
+    public void Node_ThatHasAVolumeAlone_SendsHeartbeatsWhereOthersReachIt([Values(1, 2)] int lastSlotHere)
     {
         var cluster = new SimCluster(1);
         cluster.Run(async () =>
@@ -528,7 +528,8 @@ internal sealed class ClusterNodeTests
             await away.DisposeAsync();
             Assert.That(sent, Is.Empty);
 
-            var alone = await cluster.MountAloneAsync(options with { IsSlotHere = static slot => slot.Nr == 1 });
+            var alone = await cluster.MountAloneAsync(
+                options with { IsSlotHere = slot => slot.Nr >= 1 && slot.Nr <= lastSlotHere });
             sent.Clear();
             await Task.Delay(TimeSpan.FromSeconds(1), cluster.Time);
             var expected = new QuorumMessage(QuorumMessageKind.Heartbeat, 1, alone.Term);
