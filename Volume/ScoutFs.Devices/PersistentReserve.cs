@@ -110,6 +110,15 @@ internal static class PersistentReserve
         return list;
     }
 
+    /// <summary>Whether a READ KEYS or READ RESERVATION response is shorter than its length field and the buffer
+    /// allow. False for other commands.</summary>
+    /// <param name="command">The command.</param>
+    /// <param name="buffer">The whole buffer of the response.</param>
+    /// <param name="replyBytes">Bytes received. A transport without a residual count reports the whole buffer.</param>
+    public static bool IsTruncated(ReadOnlySpan<byte> command, ReadOnlySpan<byte> buffer, int replyBytes) =>
+        command is [InCode, 0 or 1, ..]
+        && replyBytes < Math.Min(buffer.Length, HeaderBytes + (long)BinaryPrimitives.ReadUInt32BigEndian(buffer[4..]));
+
     /// <summary>Parses a READ KEYS response.</summary>
     /// <param name="answer">The bytes received.</param>
     /// <param name="neededBytes">Size of the full response. If it exceeds the bytes received, keys are missing.</param>

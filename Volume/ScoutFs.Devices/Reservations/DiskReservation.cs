@@ -528,6 +528,10 @@ public sealed partial class DiskReservation : IDisposable
             _working %= _paths.Count;
             var reply = Send(_paths[_working], command, parameters, answer);
 
+            // A key that is missing from the list would count as fenced.
+            if (reply.Outcome == ScsiOutcome.Done && PersistentReserve.IsTruncated(command, answer, reply.ReplyBytes))
+                reply = new(ScsiOutcome.Failed, Text: "the response was truncated; check the adapter and the paths");
+
             // A conflict may only mean that this path is not registered.
             if (reply.Outcome is not (ScsiOutcome.Failed or ScsiOutcome.Conflict))
                 return reply;

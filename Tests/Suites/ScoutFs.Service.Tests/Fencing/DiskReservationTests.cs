@@ -45,6 +45,38 @@ internal sealed class DiskReservationTests
     }
 
     [Test]
+    public void Fence_KeysAreTruncated_FailsUntilTheyAreComplete([Values(0, 8, 16, 23)] int replyBytes)
+    {
+        var path = new MiscountingPath(_disk.Connect("a"));
+        var reservation = new DiskReservation("disk", [path], A);
+        Assert.That(reservation.Register().IsHeld, Is.True);
+        _ = Join("b", B);
+
+        path.KeyBytes = replyBytes;
+        var answer = reservation.Fence(B);
+        Assert.That(answer.State, Is.EqualTo(ReservationState.Failed));
+        Assert.That(answer.Text, Does.Contain("truncated"));
+
+        path.KeyBytes = null;
+        Assert.That(reservation.Fence(B).IsHeld, Is.True);
+        Assert.That(_disk.TakesWriteFrom("b"), Is.False);
+    }
+
+    [Test]
+    public void Fence_TransportReportsNoResidual_Works([Values(0, 600)] int others)
+    {
+        var path = new MiscountingPath(_disk.Connect("a")) { HasResidual = false };
+        var reservation = new DiskReservation("disk", [path], A);
+        Assert.That(reservation.Register().IsHeld, Is.True);
+        for (int i = 1; i <= others; i++)
+            _ = Join($"other{i}", (ulong)i + C);
+        _ = Join("b", B);
+
+        Assert.That(reservation.Fence(B).IsHeld, Is.True);
+        Assert.That(_disk.TakesWriteFrom("b"), Is.False);
+    }
+
+    [Test]
     public void Register_APathIsBroken_WorksAndWarns()
     {
         _ = _disk.Broken.Add("a1");
@@ -325,5 +357,26 @@ internal sealed class DiskReservationTests
             _disk.Before = static _ => { };
             action();
         };
+    }
+
+    private sealed class MiscountingPath(IScsiPath path) : IScsiPath
+    {
+        public string Name => path.Name;
+
+        /// <summary>How much of a READ KEYS response arrives; null: all.</summary>
+        public int? KeyBytes { get; set; }
+
+        public bool HasResidual { get; init; } = true;
+
+        public ScsiReply Execute(ReadOnlySpan<byte> command, ReadOnlySpan<byte> parameters, Span<byte> answer)
+        {
+            var reply = path.Execute(command, parameters, answer);
+            if (command is not [PersistentReserve.InCode, 0, ..] || KeyBytes is not { } bytes)
+                return HasResidual ? reply : reply with { ReplyBytes = answer.Length };
+            answer[bytes..].Clear();
+            return reply with { ReplyBytes = bytes };
+        }
+
+        public void Dispose() => path.Dispose();
     }
 }
