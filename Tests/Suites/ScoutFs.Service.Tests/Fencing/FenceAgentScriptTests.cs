@@ -131,6 +131,17 @@ internal sealed class FenceAgentScriptTests
         Assert.That(await FenceAsync(), Does.Contain(expected));
     }
 
+    [TestCase(0, null)]
+    [TestCase(1, "cannot report whether it switches power")]
+    public async Task Fence_HostIsReportedOffAndMetadataHasNoReboot_NeedsThatCallToSucceed(int status, string? expected)
+    {
+        WriteProgram(
+            TrustingAgent,
+            $"#!/bin/sh\ncase $(cat) in *=status) echo 'Status: OFF'; exit 2 ;; *=metadata) exit {status} ;; esac\n");
+        Configure($"agent={TrustingAgent}\n");
+        Assert.That(await FenceAsync(), expected is null ? Is.Null : Does.Contain(expected));
+    }
+
     [Test]
     public async Task Fence_SettingsMissingOrReadableByOthers_Fails()
     {
