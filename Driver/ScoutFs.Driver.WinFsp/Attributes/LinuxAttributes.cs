@@ -14,7 +14,8 @@ namespace ScoutFs.Driver.WinFsp.Attributes;
 /// <param name="Device">Device number in the on-disk encoding.</param>
 internal readonly record struct LinuxAttributes(uint? Uid, uint? Gid, uint? Mode, uint? Device)
 {
-    private const uint SetIds = 0xc00;
+    /// <summary>The setuid and setgid bits of a mode.</summary>
+    public const uint SetIds = 0xc00;
     private const int MinorBits = 20;
 
     private static readonly byte[] UidName = "user.$LXUID"u8.ToArray();

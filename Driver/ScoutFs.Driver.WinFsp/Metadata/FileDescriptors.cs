@@ -189,12 +189,13 @@ internal sealed class FileDescriptors(
     // Computes the owner, mode and xattrs to store for a descriptor.
     private InodeRights Describe(InodeItem item, byte[] descriptor, in PosixRights rights)
     {
-        // Symlinks always have mode 0777 and no ACL. Changing a file's owner or group clears setuid and setgid.
+        // Symlinks always have mode 0777 and no ACL. Changing a file's owner or group clears setuid and setgid,
+        // even without group execute permission, which a descriptor can add.
         bool isSymlink = InodeAccess.IsSymlink(item);
         bool isDirectory = InodeAccess.IsDirectory(item);
         bool isOthers = rights.Uid != item.Uid || rights.Gid != item.Gid;
         if (isOthers && !isDirectory)
-            item.Mode = InodeAccess.WithoutSetId(item.Mode);
+            item.Mode = item.Mode & ~LinuxAttributes.SetIds;
         if (!isSymlink)
             item.Mode = (item.Mode & ~(isDirectory ? 0x1ffU | PosixRights.Sticky : 0x1ffU)) | rights.Permissions;
         (item.Uid, item.Gid) = (rights.Uid, rights.Gid);

@@ -244,6 +244,19 @@ internal sealed class WinFspSecurityTests : WinFspFixture
         await CloseAsync(file);
     }
 
+    [Test]
+    public async Task SetGid_WithoutGroupExecute_IsClearedByANewGroup()
+    {
+        var file = await MakeAsync(@"\f");
+        _ = await Fs.SetAttributesAsync(file.Ino, new AttributeChanges { Permissions = 0x5a4 }, None);
+        Assert.That(
+            await Windows.Security.SetSecurityAsync(file, SecuritySections.Group, MakeShared(), None),
+            Is.EqualTo(NtStatus.Success));
+        var item = await InodeAsync(file.Ino);
+        Assert.That((item.Gid.Value, item.Mode.Value & 0xe00), Is.EqualTo((78U, 0U)));
+        await CloseAsync(file);
+    }
+
     // The owner and a user may do all, here and below.
     private static byte[] MakeShared()
     {
