@@ -32,7 +32,7 @@ internal static class CliDevices
     public static async Task<string> CompareStampsAsync(
         IBlockDevice meta, IBlockDevice data, CancellationToken cancellationToken)
     {
-        var (error, super, _) = await SmallBlocks.ReadSuperAsync(data, cancellationToken);
+        var (error, super) = await PairStamps.ReadSuperAsync(data, cancellationToken);
         var (metaError, metaSuper, _) = await SmallBlocks.ReadSuperAsync(meta, cancellationToken);
         return error != FsError.None || (metaError == FsError.None && metaSuper.Header.Fsid != super.Header.Fsid)
             ? ""

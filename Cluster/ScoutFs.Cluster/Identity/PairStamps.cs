@@ -21,11 +21,20 @@ namespace ScoutFs.Cluster.Identity;
 public sealed class PairStamps(IBlockDevice meta, IBlockDevice data, ulong fsid)
 {
     private const ulong Blkno = IdentityBlock.StampBlkno;
+    private const int MaxReads = 3;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     private readonly IdentityBlocks _meta = new(meta, fsid);
     private readonly IdentityBlocks _data = new(data, fsid);
+
+    /// <summary>Reads a superblock for a comparison, with retries, because a failure skips the comparison.</summary>
+    public static ValueTask<(FsError Error, SuperBlock Super)> ReadSuperAsync(
+        IBlockDevice device, CancellationToken cancellationToken) => RetryAsync<SuperBlock>(async () =>
+    {
+        var (error, super, _) = await SmallBlocks.ReadSuperAsync(device, cancellationToken);
+        return (error, super);
+    });
 
     /// <summary>Compares the stamps. A leader may be running.</summary>
     /// <param name="acceptsStaleSuper">Accept a superblock that is older than the stamp on its own device. That is
@@ -35,7 +44,7 @@ public sealed class PairStamps(IBlockDevice meta, IBlockDevice data, ulong fsid)
     {
         if (await ReadAsync() is not var (copy, onMeta, onData))
             return "";
-        var (error, super, _) = await SmallBlocks.ReadSuperAsync(meta, CancellationToken.None);
+        var (error, super) = await ReadSuperAsync(meta, CancellationToken.None);
 
         // A repair retires devices by their uuid, which every caller compares.
         if (error == FsError.None && !Disk.Bytes(in super.Uuid).SequenceEqual(Disk.Bytes(in copy.Uuid)))
@@ -93,6 +102,14 @@ public sealed class PairStamps(IBlockDevice meta, IBlockDevice data, ulong fsid)
         }
     }
 
+    private static async ValueTask<(FsError Error, T Block)> RetryAsync<T>(Func<ValueTask<(FsError Error, T)>> read)
+    {
+        var result = await read();
+        for (int reads = 1; reads < MaxReads && result.Error != FsError.None; reads++)
+            result = await read();
+        return result;
+    }
+
     private static string DescribeOlder(string role, IBlockDevice older, string otherRole, IBlockDevice other) =>
         $"The {role} device {older.Name} is an older copy (a clone or snapshot): the volume has changed on the "
         + $"{otherRole} device {other.Name} since the copy was made. This is not damage, and nothing was changed. "
@@ -120,10 +137,10 @@ public sealed class PairStamps(IBlockDevice meta, IBlockDevice data, ulong fsid)
     // Reads in the reverse order of the leader's writes. Null: a block is unreadable.
     private async ValueTask<(SuperBlock Copy, IdentityBlock Meta, IdentityBlock Data)?> ReadAsync()
     {
-        if (await ReadCopyAsync() is not { } copy)
+        if (await ReadSuperAsync(data, CancellationToken.None) is not (FsError.None, var copy))
             return null;
-        var (metaError, onMeta) = await _meta.ReadAsync(Blkno);
-        var (dataError, onData) = await _data.ReadAsync(Blkno);
+        var (metaError, onMeta) = await RetryAsync(() => _meta.ReadAsync(Blkno));
+        var (dataError, onData) = await RetryAsync(() => _data.ReadAsync(Blkno));
         return metaError == FsError.None && dataError == FsError.None ? (copy, onMeta, onData) : null;
     }
 

@@ -6,6 +6,7 @@ using NUnit.Framework;
 using ScoutFs.Cluster.Context;
 using ScoutFs.Cluster.Identity;
 using ScoutFs.Cluster.Nodes;
+using ScoutFs.Testing;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Simulation;
@@ -167,6 +168,23 @@ internal sealed class CloneTests
     });
 
     [Test]
+    public void Stamps_OfAnOlderCopyWhenTwoReadsFail_StillDiffer(
+        [Values(VolumeDisks.Meta, VolumeDisks.Data)] VolumeDisks disk,
+        [Values(VolumeDisks.Meta, VolumeDisks.Data)] VolumeDisks failing,
+        [Values(FormatConstants.SuperBlkno, IdentityBlock.StampBlkno)] ulong blkno) => Run(1, async world =>
+    {
+        var older = world.Clone(disk);
+        Assert.That(await UseAloneAsync(world, world.Clone(VolumeDisks.None)), Is.Empty);
+        var (_, super, _) = await SmallBlocks.ReadSuperAsync(older.Meta.Open("tool"), default);
+        var stamps = new PairStamps(
+            new FlakyDevice(older.Meta.Open("alone"), blkno, failing == VolumeDisks.Meta ? 2 : 0),
+            new FlakyDevice(older.Data.Open("alone"), blkno, failing == VolumeDisks.Data ? 2 : 0),
+            super.Header.Fsid);
+
+        Assert.That(await stamps.FindMismatchAsync(), Does.Contain("is an older copy"));
+    });
+
+    [Test]
     public void StandaloneMount_WithDisksOfTwoCopiesThatWereBothUsed_IsRefused() => Run(1, async world =>
     {
         var original = world.Clone(VolumeDisks.None);
@@ -315,6 +333,18 @@ internal sealed class CloneTests
         Assert.That(await node.UnmountAsync(), Is.EqualTo(FsError.None));
         await node.DisposeAsync();
         return message;
+    }
+
+    // Fails the first reads of one block.
+    private sealed class FlakyDevice(IBlockDevice device, ulong blkno, int failures) : PassingDevice(device)
+    {
+        private int _reads;
+
+        public override ValueTask<FsError> ReadAsync(
+            long offsetBytes, Memory<byte> buffer, CancellationToken cancellationToken) =>
+            offsetBytes == (long)blkno * FormatConstants.SmallBlockBytes && _reads++ < failures
+                ? new(FsError.Io)
+                : base.ReadAsync(offsetBytes, buffer, cancellationToken);
     }
 
     // A host that knows that its former mount is dead.
