@@ -8497,7 +8497,7 @@
       <command:noun>ScoutFsFile</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Restores a deleted file or directory, or an earlier version, from the archive. It never overwrites anything.</maml:para>
+      <maml:para>Restores a deleted file or directory, or an earlier version, from the archive. It never overwrites a file.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -8576,7 +8576,7 @@
       <command:parameter required="false" position="1" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Destination</maml:name>
         <maml:description>
-          <maml:para>The new path, on the volume. It must not exist, except with -Missing. Default: the old path.</maml:para>
+          <maml:para>The new path, on the volume. Without -Missing, it must be unused or an unfinished restore. Default: the old path.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -8609,7 +8609,7 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Offline</maml:name>
         <maml:description>
-          <maml:para>Leave the data offline until it is read.</maml:para>
+          <maml:para>Do not recall the data.</maml:para>
         </maml:description>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
