@@ -766,8 +766,8 @@ internal static class PlantedFaults
             ArchiverSimulation,
             new SourceChange(
                 Archiver + "Sessions/PathRestore.cs",
-                "!await ReportOmittedAsync(",
-                "PLANTED || !await ReportOmittedAsync(")),
+                "if (at >= end || wanted.All)",
+                "if (!PLANTED && (at >= end || wanted.All))")),
         new(
             "AR-15",
             "The status omits the failures of commands.",
