@@ -17,7 +17,7 @@ internal sealed partial class SupportBundle : IDisposable
     private const string QuotedValue = """(?:(")(?:[^"\\\n]|\\.)*")""";
 
     private const string SecretName =
-        """((?:pass(?:word|wd)?|secret\w*|token|access_?key\w*)(?:"\s*:\s*(?=")| *[:=] *)"""
+        """((?:pass(?:word|wd)?|secret\w*|token|webhook|access_?key\w*)(?:"\s*:\s*(?=")| *[:=] *)"""
         + """|(?<![^\s"])(?:--password|--token|--user|-p|-u) +|\b(?:Bearer|Basic) +)""";
 
     private static readonly TimeSpan PartTimeout = TimeSpan.FromSeconds(30);
@@ -31,7 +31,8 @@ internal sealed partial class SupportBundle : IDisposable
     /// <summary>A line for each part that is missing.</summary>
     public List<string> Errors { get; } = [];
 
-    /// <summary>Removes the values of anything called a password, token or secret, and credentials in URLs.</summary>
+    /// <summary>Removes the values of anything called a password, token, secret or webhook, and credentials in URLs.
+    /// </summary>
     public static string Redact(string text, bool isJson = false) =>
         UrlUser().Replace(
             (isJson ? JsonSecret() : Secret()).Replace(SecretText.Redact(text), "$1$2(removed)$2"), "(removed)");

@@ -12,6 +12,7 @@ internal sealed class SupportBundleTests
     [TestCase("join --token hunter2 kept")]
     [TestCase("+ ipmitool -P hunter2 kept; curl -u root:hunter2; PASS=hunter2")]
     [TestCase("\"secretKey\":\r\n  \"hunter2\", kept")]
+    [TestCase("""{ "webhook": "https://chat.example.org/hooks/hunter2", "kept": 1 }""")]
     [TestCase("Authorization: Bearer hunter2 kept")]
     public void Redact_ASecret_RemovesOnlyThat(string text) =>
         Assert.That(SupportBundle.Redact(text), Does.Not.Contain("hunter2").And.Contain("kept"));
