@@ -51,7 +51,7 @@ internal sealed class CartridgeUpkeep(TapePool pool)
 
     // The only open cartridge is left to the writer.
     private string? FindDue(List<Cartridge> present) => present
-        .Where(one => one is { IsKept: true, LastFile: > 0 }
+        .Where(one => one is { IsTrusted: true, LastFile: > 0 }
             && (one.State != CartridgeState.Open || present.Count(other => other.State == CartridgeState.Open) > 1)
             && pool.Time.GetUtcNow() - one.CheckedAt > pool.Settings.VerifyEvery
             && !(_begun.TryGetValue(one.Barcode, out long at) && pool.Time.GetElapsedTime(at) < VerifyPause))

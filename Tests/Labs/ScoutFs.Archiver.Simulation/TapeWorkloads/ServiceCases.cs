@@ -19,7 +19,8 @@ internal sealed class ServiceCases(TapeAdministrator admin) : TapeHistory(admin)
         Case("15-job/outlives-command-and-service", one => one.OutliveAsync()),
         Case("15-job/cancel", one => one.CancelAsync()),
         Case("15-job/erasure-ends-with-command", one => one.KillReuseAsync()),
-        Case("15-upkeep/verify", one => one.VerifyOnScheduleAsync()),
+        Case("15-upkeep/verify", one => one.VerifyOnScheduleAsync(isDraining: false)),
+        Case("15-upkeep/verify-draining", one => one.VerifyOnScheduleAsync(isDraining: true)),
         Case("15-upkeep/scratch-pool", one => one.LabelScratchAsync()),
         Case("15-upkeep/new-store", one => one.FillNewStoreAsync()),
         Case("15-test/pass", one => one.TestAsync()),
@@ -84,10 +85,20 @@ internal sealed class ServiceCases(TapeAdministrator admin) : TapeHistory(admin)
         });
     }
 
-    private async Task VerifyOnScheduleAsync()
+    private async Task VerifyOnScheduleAsync(bool isDraining)
     {
         await BeginAsync(Idle);
         _ = await ExpectAsync(0, $"tape close {First}");
+        if (isDraining)
+        {
+            var repack = Admin.Start($"tape repack {First}");
+            bool IsDraining() => Cache.Objects.Values.Any(one => one.Stored.AsSpan().IndexOf("raining\""u8) > 0);
+            _ = await World.Scheduler.RunAsync(TimeSpan.FromHours(1), IsDraining);
+            repack.Job.Signal();
+            await World.WaitAsync(repack);
+            _ = await ExpectAsync(0, "tape list", "draining");
+        }
+
         Admin.Guarantees.Damage(() => Admin.Guarantees.MembersOf(Cache)
             .First(member => member.Has(Admin.Volume.Find("large")!.Content!)).Blocks[^1].IsUnreadable = true);
         Cache.Tape = Cache.Tape! with { VerifyEvery = TimeSpan.FromDays(1) };
