@@ -196,8 +196,8 @@ internal sealed class MappedWrites(
         while (safe < stored.Length)
         {
             var current = stored.Slice(safe, Math.Min(PageBytes, stored.Length - safe));
-            uint[] known = file.Pages?.Find((offset + (ulong)safe) / PageBytes) ?? [];
-            if (!modified[safe..].StartsWith(current) && !StemsFromCurrent(modified[safe..], current, known))
+            ulong page = (offset + (ulong)safe) / PageBytes;
+            if (!modified[safe..].StartsWith(current) && !StemsFromCurrent(modified[safe..], current, file.Pages, page))
                 break;
             safe += current.Length;
         }
@@ -205,11 +205,12 @@ internal sealed class MappedWrites(
         return safe;
     }
 
-    private bool StemsFromCurrent(ReadOnlySpan<byte> modified, ReadOnlySpan<byte> current, uint[] known)
+    private bool StemsFromCurrent(
+        ReadOnlySpan<byte> modified, ReadOnlySpan<byte> current, PageChecksums? pages, ulong page)
     {
         // Windows need not read the pages that it has added to the file.
-        if (known.Length == 0)
-            return !current.ContainsAnyExcept((byte)0);
+        if (pages?.Find(page) is not [_, ..] known)
+            return !current.ContainsAnyExcept((byte)0) && pages?.MayHaveSkipped(page) != true;
         uint checksum = PageChecksums.Of(current);
         foreach (uint older in known)
         {

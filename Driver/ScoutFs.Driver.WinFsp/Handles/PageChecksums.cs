@@ -37,6 +37,9 @@ internal sealed class PageChecksums
     private readonly Dictionary<ulong, uint[]> _further = [];
     private readonly Dictionary<ulong, uint> _refused = [];
 
+    // Spans the pages with data that were not recorded for lack of memory.
+    private (ulong First, ulong Last) _skipped = (ulong.MaxValue, 0);
+
     /// <summary>The number of chunks.</summary>
     public int ChunkCount => _chunks.Count;
 
@@ -65,6 +68,13 @@ internal sealed class PageChecksums
         }
     }
 
+    /// <summary>Whether Windows may hold data in a page although it has no checksum.</summary>
+    public bool MayHaveSkipped(ulong page)
+    {
+        lock (_mutex)
+            return page >= _skipped.First && page <= _skipped.Last;
+    }
+
     /// <summary>Notes that a page was refused; false if this repeats its last refusal.</summary>
     public bool TryRefuse(ulong page, ReadOnlySpan<byte> data)
     {
@@ -89,6 +99,8 @@ internal sealed class PageChecksums
             {
                 if (!_chunks.TryGetValue(page / ChunkPages, out uint[]? chunk) && mayGrow)
                     _chunks.Add(page / ChunkPages, chunk = new uint[ChunkPages]);
+                if (chunk is null && data[at..Math.Min(data.Length, at + PageBytes)].ContainsAnyExcept((byte)0))
+                    _skipped = (Math.Min(_skipped.First, page), Math.Max(_skipped.Last, page));
                 if (chunk is null || (kind == PageRecord.Same && chunk[page % ChunkPages] != 0))
                     continue;
                 uint checksum = Of(data[at..]);

@@ -248,6 +248,25 @@ internal sealed class TwoDriveTests
         Assert.That(Read(P, "f", 0, 1) + Read(P, "f", 100, 1) + Read(P, "f", Page, 1), Is.EqualTo(".Pq"));
     }
 
+    // The reads of the large file use up the memory for checksums.
+    [Test]
+    public void MappedPage_WithoutAChecksumThatAnotherNodeHasZeroed_IsNotWrittenBack()
+    {
+        const long Recorded = 16L << 30;
+        Write(P, "large", Recorded, ".");
+        var large = Open(Q, "large", ReadWrite);
+        byte[] page = new byte[Page];
+        for (long offset = 0; offset < Recorded; offset += 512 << 10)
+            _ = Q.ReadFile(large, page, out _, offset);
+        var (file, view) = Map();
+        Write(P, "f", 0, new string('\0', Page));
+        int stored = view.Write(0, "q"u8.ToArray()), flushed = view.Flush();
+        view.Dispose();
+        Expect(Q.CloseHandle(file), Q.CloseHandle(large));
+        Assert.That((stored, flushed), Is.EqualTo((0, STATUS_FILE_INVALID)));
+        Assert.That(Read(P, "f", 0, 2), Is.EqualTo("\0\0"));
+    }
+
     [Test]
     public void MappedPage_ThatAnotherNodeHasWritten_IsNotWrittenBackAfterOwnChanges([Values] bool isResize)
     {
