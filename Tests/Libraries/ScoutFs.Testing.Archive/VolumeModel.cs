@@ -61,7 +61,9 @@ internal abstract class VolumeModel
     /// <summary>Completed when a reader begins to wait or the mounts end.</summary>
     public TaskCompletionSource WaitingChanged { get; private set; } = new();
 
-    public IEnumerable<SimInode> Files => Inodes.Values.Where(inode => inode.Content is not null);
+    /// <summary>The files with data that applications can reach.</summary>
+    public IEnumerable<SimInode> Files =>
+        Inodes.Values.Where(inode => inode is { Content: not null, IsUnnamed: false });
 
     public ulong UsedBlocks => (ulong)Files.Sum(file => (long)file.State.OnlineBlocks);
 
