@@ -35,7 +35,7 @@ internal static class ExportCommand
                 + "mapped as in Cygwin and WSL (sfu).",
                 "Offline files are skipped and the exit code is 1, unless --offline-as-holes is given. Corrupt paths, "
                 + "and other paths that cannot be created, are reported and skipped, and the exit code is also 1. A "
-                + "full or failing destination stops the export.",
+                + "write that fails because the destination is full or failing stops the export.",
                 "A manifest has one JSON object per path, sorted bytewise, with attributes, timestamps in "
                 + "nanoseconds, the SHA-256 of the file data, and extended attributes.",
             },

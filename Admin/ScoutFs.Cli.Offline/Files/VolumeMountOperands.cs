@@ -8,10 +8,10 @@ internal sealed class VolumeMountOperands
 {
     /// <summary>Help text shared by these commands.</summary>
     public const string MountNote =
-        "The command mounts the volume in this process and unmounts it cleanly, even after a failure or an interrupt. "
-        + "A volume left by a killed process on this host is recovered automatically. If the volume is otherwise in "
-        + "use or was not cleanly unmounted, the command fails and names the holder. Use --take-over only if that "
-        + "holder is down; it recovers what the holder had committed.";
+        "The command mounts the volume in this process. After a failure or an interrupt, it unmounts cleanly or "
+        + "reports that it could not. It recovers a crashed volume if this host can prove that every holder is dead. "
+        + "If the volume is otherwise in use or was not cleanly unmounted, the command fails and names the holder. "
+        + "Use --take-over only if that holder is down; it recovers what the holder had committed.";
 
     private readonly Argument<string> _meta = CliArguments.Meta();
     private readonly Argument<string> _data = CliArguments.Data();

@@ -32,9 +32,10 @@ internal static class VolumePutCommand
             Notes =
             {
                 "Only file data is copied; use \"volume import\" to copy metadata too. An existing file keeps its "
-                + "owner, mode, pin and visible extended attributes. A new file is owned by the current user. The "
-                + "data is written to a temporary file, which is renamed to PATH when complete, so other hard links "
-                + "keep the old data. If PATH is a directory, the file is created in it under its own name.",
+                + "owner, mode, pin and visible extended attributes. A new file is owned by the current user, or on "
+                + "Windows by root. The data is written to a temporary file, which is renamed to PATH when complete, "
+                + "so other hard links keep the old data. If PATH is a directory, the file is created in it under its "
+                + "own name.",
                 VolumeMountOperands.MountNote,
             },
         };

@@ -32,12 +32,12 @@ internal static class ImportCommand
                 + "If SRC is a file, it is copied to PATH, or into PATH if that is a directory.",
                 "The copy preserves file data, holes, mode, owner, atime and mtime in nanoseconds, extended attributes "
                 + "(including ACLs), symbolic and hard links, FIFOs, sockets and device nodes. Attributes that are "
-                + "unreadable or unsupported are counted in a note. On Windows, owner, mode and extended attributes "
-                + "are not copied, and files are owned by root.",
+                + "unreadable or unsupported are counted in a note. On Windows, owner, mode, extended attributes, "
+                + "holes and hard links are not preserved, and files are owned by root.",
                 "If the volume has a file with the same name, size and mtime, its data is not copied again. Its mode, "
                 + "owner and extended attributes are updated, but no scoutfs.* attribute is removed. Other files of "
                 + "the same name are replaced, and nothing else is removed. Paths that fail are reported, the import "
-                + "continues, and the exit code is 1.",
+                + "continues, and the exit code is 1. A full or isolated volume stops the import.",
                 "--dry-run opens the volume read-only, so it also works on disks that are in use.",
                 VolumeMountOperands.MountNote,
             },

@@ -43,8 +43,8 @@ internal static class OwnershipCommands
             host,
             "retire",
             "Declares that another volume of the archive no longer exists: a clone, a drill, or the predecessor of a "
-            + "rebuild or rollback. After the retention period, cleaning deletes its history and all of its copies "
-            + "that this volume does not use.");
+            + "rebuild or rollback. After the retention period and the longest --keep of any rule, its history "
+            + "expires. Cleaning deletes its copies, except those that a remaining volume may use.");
         var fsid = command.AddOperand<string?>(
             "FSID",
             ArgumentArity.ZeroOrOne,

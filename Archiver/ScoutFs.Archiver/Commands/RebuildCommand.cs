@@ -34,7 +34,8 @@ internal static class RebuildCommand
         var lost = command.AddValue<string?>(
             "--from", "FSID", "FSID of the lost volume. [default: the only one that the archive has]");
         var at = command.AddOption(TimeOption.Create(
-            "Rebuild the state at a time in the retention period, such as 2026-05-01T12:00Z. [default: the latest]"));
+            "Rebuild the state that was archived by a time in the retention period, such as 2026-05-01T12:00Z. "
+            + "[default: the latest]"));
         var join = command.AddFlag(
             "--join", "Take a share of a rebuild that is running on another node of the volume.");
         return command.WithSession(

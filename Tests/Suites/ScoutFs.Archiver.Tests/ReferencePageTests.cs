@@ -67,7 +67,7 @@ internal sealed partial class ReferencePageTests
         ("archive.maxDelaySeconds", "How long further changes can postpone the copy of a file. 0: five times "
             + "`quietSeconds` but at least 30 seconds for the first copy, then one copy a day.", null),
         ("archive.exclude", "Names (`*.tmp`) and paths (`/scratch/*`) of files whose data is neither copied nor "
-            + "released.", null),
+            + "released, with [two exceptions](archiver-behavior.md#copying).", null),
         ("archive.parallel", "Number of files that are uploaded concurrently. As many more are read back. Unless it "
             + "is set, it [grows with the latency](archiver-behavior.md#concurrency-and-memory).", null),
         ("archive.smallFileSize", "Greatest size of a file in a container, at most `4M`. 0: no containers.", null),
@@ -78,8 +78,8 @@ internal sealed partial class ReferencePageTests
         ("release.stopPercent", "Usage at which releasing stops; at most `startPercent`.", null),
         ("release.emergencyPercent", "From this usage, or while a call waits for space, a release ignores "
             + "`minAgeHours` if it finds no other file. 0: never.", null),
-        ("release.minAgeHours", "Files that were written, read or recalled more recently stay online, except in an "
-            + "emergency, or if a rule's age or the `release` command releases them.", null),
+        ("release.minAgeHours", "Files whose [last use](archiver-behavior.md#releasing) is more recent stay online, "
+            + "except in an emergency, or if a rule's age or the `release` command releases them.", null),
         ("release.minSize", "Smaller files stay online, unless a rule's age or the `release` command releases them.",
             null),
         ("release.keepFirst", "This much at the start of each file stays online, such as `128K`.", null),
