@@ -38,10 +38,10 @@ internal static class FenceCommand
             },
             Notes =
             {
-                "Confirming a mount that is still running corrupts the volume. Power off its host first. Mounts on "
-                + "this host need no confirmation, nor do mounts that were fenced automatically (mount option "
-                + "\"fence\").",
-                "Confirm once, on any node. A mount that still responds is refused.",
+                "Confirming a mount that is still running corrupts the volume. Power off its host first. Mounts that "
+                + "were fenced automatically (mount option \"fence\") need no confirmation.",
+                "Confirm once, on any node. A mount that still responds is refused, and so is every confirmation "
+                + "under a kernel-module leader.",
             },
         };
         command.Add(directory);

@@ -87,7 +87,11 @@ internal static class ReservationCommands
         {
             IsTextOnly = true,
             Examples = { new("reservation leave /dev/sdb /dev/sdc", "When the host is removed permanently") },
-            Notes = { "The last host to leave releases the reservation. Fenced hosts must have unmounted by then." },
+            Notes =
+            {
+                "The last host to leave releases the reservation, unless another key is left. Fenced hosts must have "
+                + "unmounted by then.",
+            },
         };
         var paths = AddDisks(command);
         command.OnRun(async (parse, console, cancellationToken) =>

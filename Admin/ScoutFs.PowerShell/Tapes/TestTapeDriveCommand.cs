@@ -28,7 +28,7 @@ public sealed class TestTapeDriveCommand : TapeCmdlet
     public int Megabytes { get; set; } = 1024;
 
     /// <summary>The trace.</summary>
-    [Parameter(HelpMessage = "A new file for all SCSI commands.")]
+    [Parameter(HelpMessage = "A new file for the SCSI commands.")]
     [ValidateNotNullOrEmpty]
     public string? TracePath { get; set; }
 

@@ -29,7 +29,8 @@ internal static class CleanCommand
         var dryRun = command.AddFlag("--dry-run", "List what would be deleted, but change nothing.");
         var list = command.AddFlag("--list", "List what is deleted.");
         var trust = command.AddFlag(
-            "--trust-clock", "Also count the time in which no archiver ran, or a clock jumped, toward clean.keepDays.");
+            "--trust-clock",
+            "Also count the time in which no archiver ran, or a clock jumped, toward the retention and every --keep.");
         var full = command.AddFlag(
             "--full",
             "Examine all inodes, not only those that have changed, and look for copies without a record. An "

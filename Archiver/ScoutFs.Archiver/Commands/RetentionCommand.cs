@@ -27,7 +27,7 @@ internal static class RetentionCommand
             "retention",
             "Shows or changes how long the archive keeps deleted and overwritten data, for all of its volumes. A "
             + "rule's --keep can lengthen that period for its files. Only this command shortens the archive's period "
-            + "once it is set. It lists and logs what the next cleaning then deletes.");
+            + "once it is set. It then lists what expires for this volume, and logs the totals.");
         _ = command.AddConfig();
         var days = command.AddValue<int?>(
             "--keep-days",

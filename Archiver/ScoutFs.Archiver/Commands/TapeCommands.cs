@@ -193,7 +193,7 @@ internal static class TapeCommands
                 && (!int.TryParse(token.Value, out int count) || count is < 1 or > 100_000))
                 result.AddError("--megabytes must be a number from 1 to 100000.");
         });
-        var trace = command.AddValue<string?>("--trace", "FILE", "Write all SCSI commands to this new file.");
+        var trace = command.AddValue<string?>("--trace", "FILE", "Write the SCSI commands to this new file.");
         return WithJob(host, command, null, trace, parse =>
             new TapeJob("test", [parse.GetRequiredValue(barcode).ToUpperInvariant()])
             {

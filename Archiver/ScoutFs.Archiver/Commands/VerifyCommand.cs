@@ -26,10 +26,10 @@ internal static class VerifyCommand
         var command = new ArchiverCommand(
             host,
             "verify",
-            "Compares the volume with the catalogue, and online data and the copies in every store with their "
-            + "checksum, unless that needs a restore or a tape. Without PATH, that includes earlier versions and "
-            + "deleted files. Repairs copies from another store or the volume where it can. Exits with status 1 when "
-            + "it found a fault.");
+            "Compares the volume with the catalogue, and online data and copies with their checksum, unless that "
+            + "needs a restore or a tape. Without PATH, that includes earlier versions and deleted files. It skips "
+            + "copies that a rule has made surplus. Repairs copies from another store or the volume where it can. "
+            + "Exits with status 1 when it found a fault.");
         var paths = command.AddPaths(
             ArgumentArity.ZeroOrMore, "Files or directories to verify. [default: the whole archive]");
         _ = command.AddConfig();

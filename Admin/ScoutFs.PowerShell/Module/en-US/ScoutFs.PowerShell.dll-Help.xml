@@ -11108,7 +11108,7 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>TracePath</maml:name>
         <maml:description>
-          <maml:para>A new file for all SCSI commands.</maml:para>
+          <maml:para>A new file for the SCSI commands.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
