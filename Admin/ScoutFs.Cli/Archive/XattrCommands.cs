@@ -66,7 +66,7 @@ internal static class XattrCommands
             "read-xattr-totals",
             "Shows the totals of the extended attributes tagged totl.",
             new CliExample("read-xattr-totals -p /mnt/archive", "NAME = SUM, COUNT"));
-        command.Notes.Add("Requires administrator privileges. Totals can be up to 10 seconds old.");
+        command.Notes.Add("Requires administrator privileges. Changes appear within 5 seconds of their commit.");
         var path = command.AddPath();
         var output = command.AddJson();
         command.OnRun(async (parse, console, cancellationToken) =>
@@ -102,7 +102,7 @@ internal static class XattrCommands
             "Lists inodes sorted by the keys of their extended attributes tagged indx.",
             new CliExample("read-xattr-index -p /mnt/archive", "List the whole index"),
             new CliExample("read-xattr-index -p /mnt/archive 3.0.0 5.4000.-1", "List keys from 3.0 to 5.4000"));
-        command.Notes.Add("Requires administrator privileges. The index can be up to 10 seconds old.");
+        command.Notes.Add("Requires administrator privileges. Changes appear within 5 seconds of their commit.");
         var path = command.AddPath();
         var first = command.AddOperand("FIRST", $"First key: {description} [default: 0.0.0]", missing: null);
         var last = command.AddOperand("LAST", $"Last key, inclusive: {description} [default: 255.-1.-1]", null);

@@ -61,7 +61,7 @@ internal static class ClusterChangeCommands
             _ => new() { Kind = ChangeKind.Renew }),
         CreateRevoke(),
         Complete(
-            new("set-fence", "Changes the fence method on all nodes.")
+            new("set-fence", "Changes the fence method on all user-mode nodes.")
             {
                 Examples = { new("cluster set-fence /mnt/archive program", "Use /etc/scoutfs/fence from now on") },
                 Notes = { "First install the program or the Redfish file at its default path on every host." },
@@ -72,7 +72,7 @@ internal static class ClusterChangeCommands
             new("set-options", "Changes mount options that the volume stores for all nodes.")
             {
                 Examples = { new("cluster set-options /mnt/archive fence_timeout_s=120", "Keep the other options") },
-                Notes = { "Mounted nodes apply them immediately. Their own options take precedence." },
+                Notes = { "Mounted user-mode nodes apply them immediately. Their own options take precedence." },
             },
             _ => new() { Kind = ChangeKind.SetOptions },
             new Argument<string>("LIST")

@@ -53,7 +53,7 @@ internal sealed class ClusterSetupCommands
     {
         HelpName = "FILE",
         Description = "JSON file with the Redfish controller and credentials of each node, which are used to power off "
-            + "a failed one. A private copy is installed, and hosts that join get one with the token.",
+            + "a failed one. A private copy is installed. The token gives later hosts the first host's original file.",
     };
 
     private readonly Option<bool> _noService = new("--no-service")

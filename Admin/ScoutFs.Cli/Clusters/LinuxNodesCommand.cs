@@ -42,8 +42,8 @@ internal static class LinuxNodesCommand
                 "The Linux module neither encrypts nor authenticates its traffic. Anyone who can send from an allowed "
                 + "address can modify the volume, and anyone who sees the traffic can read names and attributes. "
                 + "Allow only addresses on an isolated, trusted network.",
-                "The setting applies to all nodes. An allowed host needs \"scoutfs forward-recalls\" to read released "
-                + "files. Unmount on a host before you refuse it.",
+                "All user-mode nodes enforce the list; a kernel-module leader does not. An allowed host needs "
+                + "\"scoutfs forward-recalls\" to read released files. Unmount on a host before you refuse it.",
             },
         };
         command.Add(directory);
