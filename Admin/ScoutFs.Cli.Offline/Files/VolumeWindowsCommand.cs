@@ -55,7 +55,7 @@ internal static class VolumeWindowsCommand
         var ids = new IdMapOptions(command);
         var label = new Option<string?>("--label")
         {
-            Description = "Label of the drives, up to 32 characters. If it is empty, each node uses its own.",
+            Description = "Label of the drives, up to 32 characters. If it is empty, they show ScoutFS.",
             HelpName = "TEXT",
         };
         var json = CliJson.Option("Print the settings as a JSON object.");
