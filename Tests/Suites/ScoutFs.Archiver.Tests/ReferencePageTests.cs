@@ -59,8 +59,8 @@ internal sealed partial class ReferencePageTests
             + "retired volume with another FSID stay. 0: this node writes none.", null),
         ("status.overdueSeconds", "The archiver is unhealthy if a change is still unarchived this long after its "
             + "quiet time.", null),
-        ("status.recallSeconds", "The archiver is unhealthy if an operation on any node has waited this long for a "
-            + "recall. Raise it for a cold store.", null),
+        ("status.recallSeconds", "The archiver is unhealthy if an operation on a user-mode node, or on one with a "
+            + "forwarder, has waited this long for a recall. Raise it for a cold store.", null),
         .. StoreKeys("store", null),
         .. StoreKeys("stores[]", "required"),
         ("archive.quietSeconds", "A file is copied when it has not changed for this long.", null),
