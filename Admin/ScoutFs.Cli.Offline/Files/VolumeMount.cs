@@ -10,6 +10,7 @@ using ScoutFs.Devices;
 using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Offline.Read;
 using ScoutFs.Volume.Primitives;
@@ -152,6 +153,18 @@ internal sealed class VolumeMount : IPathNodes
     {
         var (error, target) = await Fs.ReadSymlinkAsync(ino, cancellationToken);
         return error == FsError.None ? target : throw Failure(error, $"read symbolic link inode {ino}");
+    }
+
+    /// <summary>Removes the ACLs that a new inode inherited from its directory; a copy has only its source's.</summary>
+    public async ValueTask RemoveInheritedAclsAsync(ulong ino, string shown, CancellationToken cancellationToken)
+    {
+        byte[][] names = ["system.posix_acl_access"u8.ToArray(), "system.posix_acl_default"u8.ToArray()];
+        foreach (byte[] acl in names)
+        {
+            var error = await Fs.SetXattrAsync(ino, acl, null, XattrMode.Any, cancellationToken);
+            if (error != FsError.NoXattr)
+                Require(error, $"remove the inherited ACL of {shown}");
+        }
     }
 
     /// <summary>Throws unless an operation succeeded.</summary>

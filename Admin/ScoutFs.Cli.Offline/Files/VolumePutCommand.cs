@@ -157,9 +157,6 @@ internal static class VolumePutCommand
         }
     }
 
-    private static bool IsPin(ReadOnlySpan<byte> name) =>
-        name.SequenceEqual("scoutfs.hide.pin"u8) || name.SequenceEqual("scoutfs.hide.srch.archiver-pin"u8);
-
     private static async Task KeepAttributesAsync(
         VolumeMount mount, ulong from, ulong to, uint permissions, string shown, CancellationToken cancellationToken)
     {
@@ -167,9 +164,7 @@ internal static class VolumePutCommand
         mount.Require(error, $"read the attributes of {shown}");
 
         // The new file has inherited an ACL and a project ID from its directory.
-        error = await mount.Fs.SetXattrAsync(
-            to, "system.posix_acl_access"u8.ToArray(), null, XattrMode.Any, cancellationToken);
-        mount.Require(error == FsError.NoXattr ? FsError.None : error, $"remove the inherited ACL of {shown}");
+        await mount.RemoveInheritedAclsAsync(to, shown, cancellationToken);
         (error, var created) = await mount.Fs.GetAttributesAsync(to, cancellationToken);
         mount.Require(error, $"read the attributes of {shown}");
         (error, var names) = await mount.Fs.ListXattrsAsync(from, cancellationToken);
@@ -177,7 +172,7 @@ internal static class VolumePutCommand
         foreach (var xattr in names)
         {
             // An archive agent's attributes describe the old data, whose size and data_version the new may have too.
-            if (xattr.IsHidden && !IsPin(xattr.Name))
+            if (xattr.IsHidden && !PinNames.Includes(xattr.Name))
                 continue;
             (error, byte[] value) = await mount.Fs.GetXattrAsync(from, xattr.Name, cancellationToken);
             if (error == FsError.None)

@@ -42,20 +42,8 @@ internal sealed class ImportTargetMounted(VolumeMount mount) : ImportTarget
             directory, name, node.Mode, node.Rdev, linkTarget, creator, cancellationToken);
         mount.Require(error, $"create {NameText.Printable(name)}");
         if (item.NextXattrId != 0UL)
-            await RemoveInheritedAsync(ino, cancellationToken);
+            await mount.RemoveInheritedAclsAsync(ino, NameText.Printable(name), cancellationToken);
         return ino;
-    }
-
-    // A copy must have only its source's ACLs, not those inherited from the destination directory.
-    private async ValueTask RemoveInheritedAsync(ulong ino, CancellationToken cancellationToken)
-    {
-        byte[][] names = ["system.posix_acl_access"u8.ToArray(), "system.posix_acl_default"u8.ToArray()];
-        foreach (byte[] acl in names)
-        {
-            var error = await mount.Fs.SetXattrAsync(ino, acl, null, XattrMode.Any, cancellationToken);
-            if (error != FsError.NoXattr)
-                mount.Require(error, "remove an inherited access control list");
-        }
     }
 
     /// <inheritdoc/>

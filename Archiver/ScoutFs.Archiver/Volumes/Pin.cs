@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Volumes;
 
@@ -7,12 +8,12 @@ namespace ScoutFs.Archiver.Volumes;
 internal static class Pin
 {
     /// <summary>The pin, which Windows shows and changes: "1" is pinned; "2", like none, is not.</summary>
-    public const string Xattr = "scoutfs.hide.pin";
+    public const string Xattr = PinNames.State;
 
     /// <summary>The only xattr that earlier archivers read. They store it empty, and then it is a pin. With
     /// <see cref="Pinned"/> it accompanies <see cref="Xattr"/> for them and for searches, and means nothing itself.
     /// </summary>
-    public const string SearchXattr = "scoutfs.hide.srch.archiver-pin";
+    public const string SearchXattr = PinNames.Search;
 
     /// <summary>The one byte of both values.</summary>
     public const byte Pinned = (byte)'1';

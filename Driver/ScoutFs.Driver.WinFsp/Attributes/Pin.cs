@@ -1,4 +1,6 @@
 using System;
+using System.Text;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Inodes;
 
 namespace ScoutFs.Driver.WinFsp.Attributes;
@@ -8,8 +10,10 @@ namespace ScoutFs.Driver.WinFsp.Attributes;
 /// <remarks>Archive agents interpret it. The volume only stores it, in a hidden xattr.</remarks>
 internal static class Pin
 {
+    private static readonly byte[] Name = Encoding.ASCII.GetBytes(PinNames.State);
+
     /// <summary>Name of the xattr. Its value is the pin state as a decimal digit.</summary>
-    public static ReadOnlySpan<byte> XattrName => "scoutfs.hide.pin"u8;
+    public static ReadOnlySpan<byte> XattrName => Name;
 
     /// <summary>Parses the xattr value. Unknown values mean no hint.</summary>
     public static WindowsAttributes Read(ReadOnlySpan<byte> value) => value switch
