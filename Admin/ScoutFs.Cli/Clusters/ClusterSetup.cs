@@ -187,21 +187,17 @@ internal sealed class ClusterSetup(CliConsole console, ClusterHost host, Cluster
         catch (VolumeException exception) when (FsErrorTable.ClassOf(exception.Error) != FsErrorClass.Environment)
         {
             // Formatting refuses devices that hold half a volume, or anything else that it recognises.
-            await RequireUnmountedAsync(cancellationToken);
-            await RequireNotOwnAsync(exception.Message, cancellationToken);
+            RequireNotOwn(await RequireUnmountedAsync(cancellationToken), exception.Message);
             return null;
         }
     }
 
     // A repeated command must not erase its volume because the devices were swapped, or one of them is damaged.
-    private async Task RequireNotOwnAsync(string fault, CancellationToken cancellationToken)
+    private void RequireNotOwn(List<(string Path, ulong Fsid)> volumes, string fault)
     {
-        foreach (string path in new[] { request.Meta, request.Data })
+        foreach (var (path, fsid) in volumes)
         {
-            await using var device = await request.OpenDevice(path, cancellationToken);
-            var (error, super) = await PairStamps.ReadSuperAsync(device, cancellationToken);
-            ulong fsid = super.Header.Fsid.Value;
-            if (error == FsError.None && host.CertificatesOf(fsid).FindToken() is not null)
+            if (host.CertificatesOf(fsid).FindToken() is not null)
             {
                 throw new VolumeException(
                     FsError.Exists,
@@ -227,12 +223,13 @@ internal sealed class ClusterSetup(CliConsole console, ClusterHost host, Cluster
 
         // A crashed mount of this host is recovered when the volume is kept.
         if (formats)
-            await RequireUnmountedAsync(cancellationToken);
+            _ = await RequireUnmountedAsync(cancellationToken);
     }
 
-    // Other hosts do not show in this host's exclusive open of the devices.
-    private async Task RequireUnmountedAsync(CancellationToken cancellationToken)
+    // Other hosts do not show in this host's exclusive open of the devices. Returns the volumes found on them.
+    private async Task<List<(string Path, ulong Fsid)>> RequireUnmountedAsync(CancellationToken cancellationToken)
     {
+        var volumes = new List<(string, ulong)>();
         foreach (string path in new[] { request.Meta, request.Data })
         {
             await using var device = await request.OpenDevice(path, cancellationToken);
@@ -250,7 +247,12 @@ internal sealed class ClusterSetup(CliConsole console, ClusterHost host, Cluster
                     $"The volume on {path} is in use or was not cleanly unmounted. Held by: {holder}. Unmount it "
                     + "everywhere. If all its nodes are down, \"scoutfs mkfs --force\" erases it.");
             }
+
+            if (await PairStamps.ReadSuperAsync(device, cancellationToken) is (FsError.None, var super))
+                volumes.Add((path, super.Header.Fsid.Value));
         }
+
+        return volumes;
     }
 
     // The token is saved first: a secret whose token is lost would lock every host out.
