@@ -70,7 +70,8 @@ internal interface IFenceAgent : IAsyncDisposable
     Task WatchAsync(Action<string> isolate, CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Called after the node has unmounted and stopped writing.</summary>
-    Task LeaveAsync() => Task.CompletedTask;
+    /// <param name="hasMounted">False: the mount failed.</param>
+    Task LeaveAsync(bool hasMounted) => Task.CompletedTask;
 
     /// <summary>Makes one fence attempt.</summary>
     /// <param name="request">The mount and the reason.</param>

@@ -87,7 +87,7 @@ internal sealed class ReservationFence : IFenceAgent
             {
                 // Register has already undone its own part.
                 foreach (var earlier in _disks.TakeWhile(other => other != disk))
-                    _ = await Task.Run(earlier.Leave, CancellationToken.None);
+                    _ = await Task.Run(() => earlier.Leave(hasMounted: false), CancellationToken.None);
                 throw Impossible(answer.Text);
             }
 
@@ -161,11 +161,11 @@ internal sealed class ReservationFence : IFenceAgent
     }
 
     /// <inheritdoc/>
-    public async Task LeaveAsync()
+    public async Task LeaveAsync(bool hasMounted)
     {
         foreach (var disk in _disks)
         {
-            var answer = await Task.Run(disk.Leave);
+            var answer = await Task.Run(() => disk.Leave(hasMounted));
             if (!answer.IsHeld)
                 _log.ReservationTrouble(answer.Text);
         }

@@ -52,6 +52,9 @@ internal sealed class MountClaim(
     /// <summary>The mount ID; 0 before <see cref="ClaimAsync"/>.</summary>
     public ulong Rid { get; private set; }
 
+    /// <summary>The filesystem has been attached to its mount point, so the mount can no longer fail.</summary>
+    public bool HasMounted { get; set; }
+
     /// <summary>The requests to the metadata device and to the data device.</summary>
     public DeviceHealth[] DeviceHealth { get; } = [new("meta", time), new("data", time)];
 
@@ -135,7 +138,7 @@ internal sealed class MountClaim(
         if (node is null)
         {
             if (_fences is not null)
-                await _fences.Agent.LeaveAsync();
+                await _fences.Agent.LeaveAsync(HasMounted);
             _record?.Dispose();
             _record = null;
 
@@ -192,7 +195,7 @@ internal sealed class MountClaim(
     public async Task ReleaseAsync()
     {
         if (_fences is not null)
-            await _fences.Agent.LeaveAsync();
+            await _fences.Agent.LeaveAsync(HasMounted);
         _record?.Dispose();
         _record = null;
         records.Forget(Rid);

@@ -256,6 +256,7 @@ internal sealed class VolumeNode : IAsyncDisposable
                 throw;
             }
 
+            _claim.HasMounted = true;
             _spaceWaits = new SpaceWaitReport(node.Fs.SpaceWaits, frontEnd.Statistics, _time, _log);
             Volatile.Write(ref _frontEnd, frontEnd);
             if (frontEnd.Ids is { } ids)

@@ -71,6 +71,7 @@ public sealed partial class DiskReservation : IDisposable
     private uint _generation;
     private bool _hasRestarted;
     private bool _hasFenced;
+    private bool _hasReplacedKeptKey;
 
     /// <summary>Creates the object without sending any command.</summary>
     /// <param name="name">Name of the disk, for messages.</param>
@@ -190,6 +191,8 @@ public sealed partial class DiskReservation : IDisposable
             // A failed read cannot rule that out.
             _ = ReadKeys(out var after);
             _hasFenced |= isUnknown || before.Except(after).Any(static key => key is not (LeftKey or KeptKey));
+            _hasReplacedKeptKey |= before.Count(static key => key == KeptKey)
+                > after.Count(static key => key == KeptKey);
             if (answer.IsHeld && Reserve() is { IsHeld: false } refused)
                 answer = refused;
             if (answer.IsHeld)
@@ -199,6 +202,7 @@ public sealed partial class DiskReservation : IDisposable
             }
 
             // This host may hold the reservation from an earlier mount, and it must keep fenced hosts out.
+            _hasFenced |= _hasReplacedKeptKey;
             bool mayHold = ReadReservation(out held) is not null || held.Key == _key;
             _ = RegisterOnAll(ReserveAction.Register, _hasFenced ? KeptKey : mayHold ? LeftKey : 0);
             return answer;
@@ -255,10 +259,13 @@ public sealed partial class DiskReservation : IDisposable
 
     /// <summary>Unregisters the mount after its last write. The last mount releases the disk, unless a host was
     /// fenced.</summary>
-    public ReservationResult Leave()
+    /// <param name="hasMounted">False: the mount failed, so a <see cref="KeptKey"/> that it replaced is put back.
+    /// </param>
+    public ReservationResult Leave(bool hasMounted = true)
     {
         lock (_mutex)
         {
+            _hasFenced |= _hasReplacedKeptKey && !hasMounted;
             _gate?.Repair = null;
             ListPaths();
             if (LeaveReplacedPaths() is { } left)

@@ -138,6 +138,52 @@ internal sealed class DiskReservationTests
     }
 
     [Test]
+    public void Register_OverTheFencersKeyAndOneCommandFails_KeepsTheFencedHostOut([Range(0, 7)] int at)
+    {
+        LeaveAfterFencingB();
+        FailAt(at, "a");
+        var next = new DiskReservation("disk", [_disk.Connect("a")], C);
+        bool isRegistered = next.Register().IsHeld;
+        _disk.Before = _ => _disk.Broken.Clear();
+        if (isRegistered)
+            Assert.That(next.Leave(hasMounted: false).IsHeld, Is.True);
+        Assert.That(Join("d", 0xdddd).Leave().IsHeld, Is.True);
+
+        Assert.That(_disk.TakesWriteFrom("b"), Is.False);
+    }
+
+    [Test]
+    public async Task Leave_AfterAFailedMount_PutsTheFencersKeyBack([Values] bool isDataRefused)
+    {
+        LeaveAfterFencingB();
+        var data = new ReservableDisk();
+        if (isDataRefused)
+            data.ReserveFor("x", 77, type: 3);
+        await using var fence = new ReservationFence(
+            new DiskReservation("meta", [_disk.Connect("a")], C),
+            new DiskReservation("data", [data.Connect("a")], C),
+            TimeProvider.System,
+            new ListLog());
+        var joining = fence.JoinAsync([], CancellationToken.None);
+        await joining.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Assert.That(joining.IsFaulted, Is.EqualTo(isDataRefused));
+        if (!isDataRefused)
+            await fence.LeaveAsync(hasMounted: false);
+
+        Assert.That(_disk.Keys, Is.EqualTo(new[] { DiskReservation.KeptKey }));
+        Assert.That(_disk.TakesWriteFrom("b"), Is.False);
+        Assert.That(data.Keys, Has.Count.EqualTo(isDataRefused ? 1 : 0));
+    }
+
+    [Test]
+    public void Leave_AfterAFailedMountOfAnotherHost_AddsNoFencersKey()
+    {
+        LeaveAfterFencingB();
+        Assert.That(Join("c", C).Leave(hasMounted: false).IsHeld, Is.True);
+        Assert.That(_disk.Keys, Is.EqualTo(new[] { DiskReservation.KeptKey }));
+    }
+
+    [Test]
     public void Register_DiskForgetsWithoutPower_Works()
     {
         var disk = new ReservableDisk { IsLasting = false };
@@ -374,6 +420,13 @@ internal sealed class DiskReservationTests
         {
             folder.Delete(recursive: true);
         }
+    }
+
+    private void LeaveAfterFencingB()
+    {
+        var a = Join("a", A);
+        _ = Join("b", B);
+        Assert.That(a.Fence(B).IsHeld && a.Leave().IsHeld, Is.True);
     }
 
     private DiskReservation Join(string machine, ulong key) => Join(machine, key, _disk);

@@ -125,7 +125,7 @@ internal sealed class IscsiNode : IAsyncDisposable
     public async Task UnmountAsync()
     {
         Assert.That(await Node.UnmountAsync().AsTask().WaitAsync(GrpcCluster.Token), Is.EqualTo(FsError.None));
-        await _fences.Agent.LeaveAsync();
+        await _fences.Agent.LeaveAsync(hasMounted: true);
     }
 
     public async ValueTask DisposeAsync()
