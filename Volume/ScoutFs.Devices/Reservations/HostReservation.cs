@@ -50,7 +50,8 @@ public sealed class HostReservation(
         var own = disks.Select(disk => FindOwn(disk) ?? throw new VolumeException(
             FsError.Isolated,
             $"This host is not registered on {disk.Name}: it was fenced, or \"scoutfs reservation join\" "
-            + "was not run on it.")).ToArray();
+            + "was not run on it. Fence from another leader, or unmount here with \"umount -f\", join, and mount "
+            + "again.")).ToArray();
         if (disks.Any(disk => Read(disk).Keys.Any(gone.MayWriteBy)))
         {
             throw new VolumeException(

@@ -83,6 +83,19 @@ internal sealed class HostReservationTests
     }
 
     [Test]
+    public void Fence_LateBetweenJoinAndMount_LocksTheHostOutAndSaysWhatToDo()
+    {
+        JoinAll();
+        var rejoined = new HostReservation(DisksOf(Second), Second.Address, [First, Ours]);
+        rejoined.Join(isInUse: false);
+        _ = new HostReservation(DisksOf(First), First.Address, [First, Ours]).Fence(Second);
+        Assert.That(() => rejoined.Fence(Ours), Throws.TypeOf<VolumeException>().With.Message.Contains("mount again"));
+        Assert.That((Writable(Second), Writable(Ours)), Is.EqualTo((0, 2)));
+        rejoined.Join(isInUse: false);
+        Assert.That(Writable(Second), Is.EqualTo(2));
+    }
+
+    [Test]
     public void Fence_OfAMountOfTheSameMachine_SucceedsOnlyOnceThatHasEnded()
     {
         JoinAll();
