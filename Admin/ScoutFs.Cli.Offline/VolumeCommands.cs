@@ -27,6 +27,8 @@ internal static class VolumeCommands
             {
                 "Paths are relative to the volume's root, and the leading slash is optional. Relative symbolic links "
                 + "within a path are followed. --ino N selects an inode by number instead.",
+                "Paths in the volume have names as they are stored, which is how Linux shows them. On Windows, import, "
+                + "export and put convert the names of local files as a mount of the volume does.",
                 "import, mkdir, put, mv, rm, setxattr and windows modify the volume by mounting it in this process. "
                 + "The other commands are read-only.",
             },

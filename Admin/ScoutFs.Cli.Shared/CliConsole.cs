@@ -58,6 +58,9 @@ internal sealed class CliConsole : InvocationConfiguration
     /// <summary>The clock.</summary>
     public TimeProvider Time { get; }
 
+    /// <summary>Local files have Windows names, which a volume's name mapping converts.</summary>
+    public bool HasWindowsNames { get; init; } = OperatingSystem.IsWindows();
+
     /// <summary>Opens standard input.</summary>
     public Func<Stream> OpenInput { get; init; } = Console.OpenStandardInput;
 

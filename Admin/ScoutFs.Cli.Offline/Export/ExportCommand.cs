@@ -5,8 +5,10 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Offline.Files;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline.Read;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline.Export;
 
@@ -32,7 +34,7 @@ internal static class ExportCommand
                 + "attributes, symbolic and hard links, FIFOs, sockets and device nodes. Hidden attributes, and "
                 + "attributes, hard links and special files that it cannot create, are counted in a note. On Windows, "
                 + "mode, owner and extended attributes are not copied, and characters that are invalid in names are "
-                + "mapped as in Cygwin and WSL (sfu).",
+                + "mapped as on a mount of the volume.",
                 "Offline files are skipped and the exit code is 1, unless --offline-as-holes is given. Corrupt paths, "
                 + "and other paths that cannot be created, are reported and skipped, and the exit code is also 1. A "
                 + "write that fails because the destination is full or failing stops the export.",
@@ -82,7 +84,8 @@ internal static class ExportCommand
                 parse, session, hasPath ? given[0] : "/", followsLast: false, cancellationToken);
             if (parse.GetValue(isManifest))
                 return await PrintManifestAsync(session, console, top, cancellationToken);
-            using var target = ExportTarget.Open(given[^1]);
+            var map = console.HasWindowsNames ? await ReadNameMapAsync(session, console, cancellationToken) : null;
+            using var target = ExportTarget.Open(given[^1], map);
             var summary = await CopyAsync(
                 session, console, target, top, parse.GetValue(offlineAsHoles), cancellationToken);
             await session.Commit.RequireCurrentAsync(cancellationToken);
@@ -90,6 +93,30 @@ internal static class ExportCommand
             return session.ExitCode;
         });
         return command;
+    }
+
+    // A damaged setting must not prevent a salvage.
+    private static async Task<NameMap> ReadNameMapAsync(
+        VolumeSession session, CliConsole console, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var map = WindowsNames.MapOf(
+                await session.Reader.FindXattrAsync(FormatConstants.RootIno, WindowsNames.Xattr, cancellationToken));
+            if (map == NameMap.Sfm)
+            {
+                console.Note(
+                    "note: names are mapped with sfm. Before you import the copy into another volume, run "
+                    + "\"scoutfs volume windows --name-map sfm\" on that volume.");
+            }
+
+            return map;
+        }
+        catch (VolumeException failure)
+        {
+            console.Note($"warning: names are mapped with sfu, the default. {failure.Message}");
+            return NameMap.Sfu;
+        }
     }
 
     private static Task<ExportSummary> CopyAsync(

@@ -1,5 +1,6 @@
 using System;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline.Read;
 using ScoutFs.Volume.Primitives;
@@ -24,9 +25,10 @@ internal abstract class ExportTarget : IDisposable
 
     /// <summary>Opens the implementation for this OS.</summary>
     /// <param name="destination">Path of the copy. Its parent must exist.</param>
-    public static ExportTarget Open(string destination) => OperatingSystem.IsLinux()
+    /// <param name="map">The volume's mapping to Windows names; null: none on Linux, the default on Windows.</param>
+    public static ExportTarget Open(string destination, NameMap? map = null) => OperatingSystem.IsLinux() && map is null
         ? new ExportTargetLinux(destination)
-        : new ExportTargetPortable(destination);
+        : new ExportTargetPortable(destination, map);
 
     /// <summary>Creates a directory and makes it the current directory and node.</summary>
     /// <param name="name">Its name. The top level uses the destination's name instead.</param>

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using Microsoft.Win32.SafeHandles;
+using ScoutFs.Cli.Offline.Files;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Platform.Permissions;
 using ScoutFs.Platform.Text;
@@ -24,6 +25,7 @@ internal sealed class ExportTargetPortable : ExportTarget
     private const uint SetSparse = 0x900c4;
 
     private readonly string _top;
+    private readonly NameMap? _map;
     private readonly Stack<string> _directories = new();
     private SafeFileHandle? _file;
     private string? _node;
@@ -33,8 +35,9 @@ internal sealed class ExportTargetPortable : ExportTarget
     private int _privateDepth;
 
     /// <summary>Finds the parent of the destination.</summary>
-    public ExportTargetPortable(string destination)
+    public ExportTargetPortable(string destination, NameMap? map = null)
     {
+        _map = map ?? (OperatingSystem.IsWindows() ? NameMap.Sfu : null);
         Destination = destination;
         string full = Path.GetFullPath(Path.TrimEndingDirectorySeparator(destination));
         string? parent = Path.GetDirectoryName(full);
@@ -46,8 +49,15 @@ internal sealed class ExportTargetPortable : ExportTarget
                 $"The destination's parent directory {parent} does not exist.", FsError.NotFound, isFatal: true);
         }
 
-        bool isPlain = OperatingSystem.IsWindows() && !full.StartsWith(@"\\", StringComparison.Ordinal);
-        _top = isPlain ? @"\\?\" + full : full;
+        if (_map is not null && Path.GetFileName(full).Contains(':', StringComparison.Ordinal))
+        {
+            throw new ExportException(
+                $"On Windows, {destination} names a stream of another file. Choose a name without a colon.",
+                FsError.Invalid,
+                isFatal: true);
+        }
+
+        _top = WindowsNames.Verbatim(full);
     }
 
     /// <inheritdoc/>
@@ -136,7 +146,7 @@ internal sealed class ExportTargetPortable : ExportTarget
     public override void CreateSymlink(ReadOnlySpan<byte> name, ReadOnlySpan<byte> target, bool isToDirectory)
     {
         string path = NewPath(name);
-        string? text = OperatingSystem.IsWindows() ? ExportNames.TargetToWindows(target) : NameText.Decode(target);
+        string? text = _map is null ? NameText.Decode(target) : _map.TargetToWindows(target);
         if (text is null)
         {
             throw new ExportException(
@@ -161,7 +171,7 @@ internal sealed class ExportTargetPortable : ExportTarget
         foreach (var range in firstPath.Split((byte)'/'))
         {
             if (!firstPath[range].IsEmpty)
-                first += '\\' + ExportNames.ToWindows(firstPath[range]);
+                first += '\\' + LocalName(firstPath[range]);
         }
 
         return Kernel32.CreateHardLink(NewPath(name), first, 0);
@@ -254,14 +264,10 @@ internal sealed class ExportTargetPortable : ExportTarget
         $"{path} collides with another name in its directory, for example one that differs only in case.",
         FsError.Exists);
 
-    private string PathOf(ReadOnlySpan<byte> name)
-    {
-        if (_directories.Count == 0)
-            return _top;
-        return OperatingSystem.IsWindows()
-            ? _directories.Peek() + '\\' + ExportNames.ToWindows(name)
-            : _directories.Peek() + '/' + NameText.Decode(name);
-    }
+    private string LocalName(ReadOnlySpan<byte> name) => _map is null ? NameText.Decode(name) : _map.ToWindows(name);
+
+    private string PathOf(ReadOnlySpan<byte> name) =>
+        _directories.Count == 0 ? _top : _directories.Peek() + Path.DirectorySeparatorChar + LocalName(name);
 
     private string NewPath(ReadOnlySpan<byte> name)
     {

@@ -57,6 +57,7 @@ internal static class VolumeMkdirCommand
             return;
         if (place.Found is not null)
             throw new VolumeException(FsError.Exists, $"{place.ShownPath} already exists.");
+        WindowsNames.RequireStored(await mount.ReadNameMapAsync(cancellationToken), place);
         var creator = VolumeChanges.CreatorOf(mount);
         var (error, _, _) = await mount.Fs.CreateAsync(
             place.Directory, place.Name, FileMode.Directory | permissions, 0, default, creator, cancellationToken);

@@ -26,11 +26,13 @@ internal sealed class VolumeMount : IPathNodes
 {
     private readonly StandaloneNode _node;
     private readonly string _metaPath;
+    private readonly bool _hasWindowsNames;
 
-    private VolumeMount(StandaloneNode node, string metaPath)
+    private VolumeMount(StandaloneNode node, string metaPath, bool hasWindowsNames)
     {
         _node = node;
         _metaPath = metaPath;
+        _hasWindowsNames = hasWindowsNames;
         Paths = new PathLookup(this);
     }
 
@@ -85,7 +87,7 @@ internal sealed class VolumeMount : IPathNodes
         heartbeat.Start(node.Mount, record.Rid, isCluster: false, Environment.MachineName);
         await using (node)
         {
-            var mount = new VolumeMount(node, operands.Meta);
+            var mount = new VolumeMount(node, operands.Meta, console.HasWindowsNames);
             try
             {
                 T result = await work(mount);
@@ -153,6 +155,18 @@ internal sealed class VolumeMount : IPathNodes
     {
         var (error, target) = await Fs.ReadSymlinkAsync(ino, cancellationToken);
         return error == FsError.None ? target : throw Failure(error, $"read symbolic link inode {ino}");
+    }
+
+    /// <summary>Reads the mapping of local names; null if they need none.</summary>
+    public async ValueTask<NameMap?> ReadNameMapAsync(CancellationToken cancellationToken)
+    {
+        if (!_hasWindowsNames)
+            return null;
+        var (error, value) = await Fs.GetXattrAsync(FormatConstants.RootIno, WindowsNames.Xattr, cancellationToken);
+        if (error == FsError.NoXattr)
+            return WindowsNames.MapOf(null);
+        Require(error, "read the name mapping");
+        return WindowsNames.MapOf(value);
     }
 
     /// <summary>Removes the ACLs that a new inode inherited from its directory; a copy has only its source's.</summary>

@@ -57,6 +57,7 @@ internal static class VolumeMvCommand
         var target = await FindTargetAsync(mount, source, to, cancellationToken);
         if (target.Found is not null && isNoReplace)
             throw new VolumeException(FsError.Exists, $"{target.ShownPath} already exists.");
+        WindowsNames.RequireStored(await mount.ReadNameMapAsync(cancellationToken), target, source.Name);
         string verb = $"move {source.ShownPath} to {target.ShownPath}";
         var error = await mount.Fs.RenameAsync(
             source.Directory, source.Name, target.Directory, target.Name, isNoReplace, cancellationToken);

@@ -86,9 +86,12 @@ internal static class VolumePutCommand
     private static async Task<EntryLocation> FindPlaceAsync(
         VolumeMount mount, byte[] path, string name, CancellationToken cancellationToken)
     {
-        byte[]? ownName = name == "-" ? null : EntryLocation.Encode(Path.GetFileName(name));
+        var map = await mount.ReadNameMapAsync(cancellationToken);
+        string local = Path.GetFileName(name);
+        byte[]? ownName = name == "-" ? null : map?.FromWindows(local) ?? EntryLocation.Encode(local);
         var place = await EntryLocation.FindForAsync(mount.Paths, mount, path, ownName, cancellationToken);
         place.RequireForFile();
+        WindowsNames.RequireStored(map, place, map?.FromWindows(local));
         if (place.IsDirectory)
             throw new VolumeException(FsError.IsDirectory, $"{place.ShownPath} is a directory. Specify a file.");
         if (place.Found is { } found && (found.Inode.Mode & FileMode.TypeMask) != FileMode.Regular)

@@ -6,6 +6,8 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Offline.Files;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Platform.Text;
+using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline.Import;
@@ -93,11 +95,12 @@ internal static class ImportCommand
 
         public async Task<int> RunAsync(CancellationToken cancellationToken)
         {
-            var folder = ImportFolder.Open(source, out byte[]? fileName);
+            RequireSource();
             string destination = await VolumeMount.RunAsync(
                 console,
                 operands,
-                mount => CopyAsync(folder, fileName, new ImportTargetMounted(mount), cancellationToken),
+                async mount => await CopyAsync(
+                    await mount.ReadNameMapAsync(cancellationToken), new ImportTargetMounted(mount), cancellationToken),
                 cancellationToken);
 
             // The volume is unmounted by now, so everything in the summary is committed.
@@ -106,18 +109,25 @@ internal static class ImportCommand
 
         public async Task<int> RunDryAsync(CancellationToken cancellationToken)
         {
-            var folder = ImportFolder.Open(source, out byte[]? fileName);
+            RequireSource();
             await using var session = await VolumeSession.OpenAsync(
                 console, operands.Meta, operands.Data, cancellationToken);
-            string destination = await CopyAsync(
-                folder, fileName, new ImportTargetDryRun(session.Reader), cancellationToken);
+            var map = console.HasWindowsNames
+                ? WindowsNames.MapOf(
+                    await session.Reader.FindXattrAsync(FormatConstants.RootIno, WindowsNames.Xattr, cancellationToken))
+                : null;
+            string destination = await CopyAsync(map, new ImportTargetDryRun(session.Reader), cancellationToken);
             return Conclude(destination, isDryRun: true);
         }
 
-        private async Task<string> CopyAsync(
-            ImportFolder folder, byte[]? fileName, ImportTarget target, CancellationToken cancellationToken)
+        // A wrong SRC fails before the volume is opened, but its names depend on the volume's mapping.
+        private void RequireSource() => ImportFolder.Open(source, out _).Release();
+
+        private async Task<string> CopyAsync(NameMap? map, ImportTarget target, CancellationToken cancellationToken)
         {
+            var folder = ImportFolder.Open(source, out byte[]? fileName, map);
             var place = await FindPlaceAsync(target, fileName, cancellationToken);
+            WindowsNames.RequireStored(map, place, fileName);
             try
             {
                 await CliProgress.RunAsync(console, isShown: true, async progress =>

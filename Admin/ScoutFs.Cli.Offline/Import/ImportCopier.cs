@@ -206,7 +206,7 @@ internal sealed class ImportCopier
         List<byte[]> names = [];
         try
         {
-            names = folder.ListNames();
+            names = folder.ListNames(refusal => _summary.AddFailed(refusal.Message));
             frame.Xattrs = folder.ReadXattrs();
         }
         catch (ImportException failure)

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.IO;
 using Microsoft.Win32.SafeHandles;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Cli.Offline.Import;
 
@@ -23,15 +24,20 @@ internal abstract class ImportFolder
     /// <summary>Opens the source of an import, following symbolic links.</summary>
     /// <param name="path">A directory, or a file whose parent directory is opened.</param>
     /// <param name="fileName">Name of the file in the folder; null when the path is a directory.</param>
-    public static ImportFolder Open(string path, out byte[]? fileName) => OperatingSystem.IsLinux()
-        ? ImportFolderLinux.OpenTop(path, out fileName)
-        : ImportFolderPortable.OpenTop(path, out fileName);
+    /// <param name="map">The volume's mapping of Windows names; null: none on Linux, the default on Windows.</param>
+    public static ImportFolder Open(string path, out byte[]? fileName, NameMap? map = null) =>
+        OperatingSystem.IsLinux() && map is null
+            ? ImportFolderLinux.OpenTop(path, out fileName)
+            : ImportFolderPortable.OpenTop(path, map ?? NameMap.Sfu, out fileName);
 
     /// <summary>Returns the directory's own attributes.</summary>
     public abstract ImportNode Describe();
 
     /// <summary>Lists the entries in readdir order, without "." and "..".</summary>
     public abstract List<byte[]> ListNames();
+
+    /// <summary>Lists the entries, but reports and omits those whose names a volume cannot store.</summary>
+    public virtual List<byte[]> ListNames(Action<ImportException> onRefused) => ListNames();
 
     /// <summary>Returns an entry's attributes, like lstat(2).</summary>
     public abstract ImportNode Describe(byte[] name);

@@ -2,8 +2,9 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using Microsoft.Win32.SafeHandles;
-using ScoutFs.Cli.Offline.Export;
+using ScoutFs.Cli.Offline.Files;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 using FileMode = ScoutFs.Volume.Format.FileMode;
@@ -12,8 +13,8 @@ namespace ScoutFs.Cli.Offline.Import;
 
 /// <summary>Source directory for Windows, using only .NET APIs. Reads data, timestamps and relative links.</summary>
 /// <remarks>
-/// The owner is root. The mode is 0755 for directories, 0644 for files and 0444 for read-only files. Characters that an
-/// export mapped for Windows are mapped back.
+/// The owner is root. The mode is 0755 for directories, 0644 for files and 0444 for read-only files. Names are stored
+/// as a mount of the volume would store them.
 /// </remarks>
 internal sealed class ImportFolderPortable : ImportFolder
 {
@@ -23,34 +24,45 @@ internal sealed class ImportFolderPortable : ImportFolder
     private const uint LinkMode = FileMode.Symlink | 0x1ff; // 0777
 
     private readonly string _path;
+    private readonly NameMap _map;
 
-    private ImportFolderPortable(string path) => _path = path;
+    private ImportFolderPortable(string path, NameMap map) => (_path, _map) = (path, map);
 
     /// <inheritdoc/>
     public override string ShownPath => _path;
 
     /// <summary>See <see cref="ImportFolder.Open"/>.</summary>
-    public static ImportFolder OpenTop(string path, out byte[]? fileName)
+    public static ImportFolder OpenTop(string path, NameMap map, out byte[]? fileName)
     {
         fileName = null;
         string full = Path.GetFullPath(path);
         if (Directory.Exists(full))
-            return new ImportFolderPortable(full);
+            return new ImportFolderPortable(full, map);
         if (!File.Exists(full))
             throw new ImportException(FsError.NotFound, $"There is no file or directory {path}.");
-        fileName = ToVolume(Path.GetFileName(full), full);
-        return new ImportFolderPortable(Path.GetDirectoryName(full)!);
+        fileName = map.FromWindows(Path.GetFileName(full)) ?? throw Unstorable($"The name of {full}");
+        return new ImportFolderPortable(Path.GetDirectoryName(full)!, map);
     }
 
     /// <inheritdoc/>
-    public override ImportNode Describe() => Guard(_path, () => NodeOf(new DirectoryInfo(_path)));
+    public override ImportNode Describe() =>
+        Guard(_path, () => NodeOf(new DirectoryInfo(WindowsNames.Verbatim(_path))));
 
     /// <inheritdoc/>
-    public override List<byte[]> ListNames() => Guard(_path, () =>
+    public override List<byte[]> ListNames() => ListNames(static refusal => throw refusal);
+
+    /// <inheritdoc/>
+    public override List<byte[]> ListNames(Action<ImportException> onRefused) => Guard(_path, () =>
     {
         var names = new List<byte[]>();
-        foreach (var entry in new DirectoryInfo(_path).EnumerateFileSystemInfos())
-            names.Add(ToVolume(entry.Name, entry.FullName));
+        foreach (var entry in new DirectoryInfo(WindowsNames.Verbatim(_path)).EnumerateFileSystemInfos())
+        {
+            if (_map.FromWindows(entry.Name) is { } name)
+                names.Add(name);
+            else
+                onRefused(Unstorable($"The name of {Path.Join(_path, entry.Name)}"));
+        }
+
         return names;
     });
 
@@ -60,9 +72,9 @@ internal sealed class ImportFolderPortable : ImportFolder
         string path = PathOf(name);
         return Guard(path, () =>
         {
-            FileSystemInfo entry = new FileInfo(path);
+            FileSystemInfo entry = new FileInfo(WindowsNames.Verbatim(path));
             if (!entry.Exists)
-                entry = new DirectoryInfo(path);
+                entry = new DirectoryInfo(WindowsNames.Verbatim(path));
             return entry.Exists
                 ? NodeOf(entry)
                 : throw new ImportException(FsError.NotFound, $"{path} was removed during the import.");
@@ -70,10 +82,11 @@ internal sealed class ImportFolderPortable : ImportFolder
     }
 
     /// <inheritdoc/>
-    public override ImportFolder OpenFolder(byte[] name) => new ImportFolderPortable(PathOf(name));
+    public override ImportFolder OpenFolder(byte[] name) => new ImportFolderPortable(PathOf(name), _map);
 
     /// <inheritdoc/>
-    public override ImportFolder OpenAbove(ImportId id, string shownPath) => new ImportFolderPortable(shownPath);
+    public override ImportFolder OpenAbove(ImportId id, string shownPath) =>
+        new ImportFolderPortable(shownPath, _map);
 
     /// <inheritdoc/>
     public override ImportFile OpenFile(byte[] name)
@@ -81,14 +94,18 @@ internal sealed class ImportFolderPortable : ImportFolder
         string path = PathOf(name);
         return Guard(path, () => new OpenFilePortable(
             path,
-            File.OpenHandle(path, System.IO.FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete)));
+            File.OpenHandle(
+                WindowsNames.Verbatim(path),
+                System.IO.FileMode.Open,
+                FileAccess.Read,
+                FileShare.ReadWrite | FileShare.Delete)));
     }
 
     /// <inheritdoc/>
     public override byte[] ReadLink(byte[] name)
     {
         string path = PathOf(name);
-        string target = Guard(path, () => new FileInfo(path).LinkTarget) ?? string.Empty;
+        string target = Guard(path, () => new FileInfo(WindowsNames.Verbatim(path)).LinkTarget) ?? string.Empty;
         if (target.Length == 0 || Path.IsPathRooted(target))
         {
             throw new ImportException(
@@ -97,9 +114,7 @@ internal sealed class ImportFolderPortable : ImportFolder
                 + "link, or exclude it.");
         }
 
-        if (Path.DirectorySeparatorChar == '\\')
-            target = target.Replace('\\', '/');
-        return ToVolume(target, path);
+        return _map.TargetFromWindows(target) ?? throw Unstorable($"The target of {path}");
     }
 
     /// <inheritdoc/>
@@ -114,9 +129,8 @@ internal sealed class ImportFolderPortable : ImportFolder
         // Nothing is open.
     }
 
-    private static byte[] ToVolume(string name, string path) => ExportNames.TryFromWindows(name, out byte[] bytes)
-        ? bytes
-        : throw new ImportException(FsError.Invalid, $"The name of {path} cannot be encoded for a volume.");
+    private static ImportException Unstorable(string what) => new(
+        FsError.Invalid, $"{what} cannot be encoded for a volume. Change it, and run the import again.");
 
     private static ImportNode NodeOf(FileSystemInfo entry)
     {
@@ -152,12 +166,13 @@ internal sealed class ImportFolderPortable : ImportFolder
         }
     }
 
-    private string PathOf(byte[] name) => Path.Combine(_path, ExportNames.ToWindows(name));
+    private string PathOf(byte[] name) => Path.Combine(_path, _map.ToWindows(name));
 
     /// <summary>A file.</summary>
     private sealed class OpenFilePortable(string path, SafeFileHandle handle) : ImportFile(handle, path)
     {
-        public override ImportNode Describe() => Guard(FilePath, () => NodeOf(new FileInfo(FilePath)));
+        public override ImportNode Describe() =>
+            Guard(FilePath, () => NodeOf(new FileInfo(WindowsNames.Verbatim(FilePath))));
 
         public override bool FindData(ulong fromBytes, ulong sizeBytes, out ulong startBytes, out ulong endBytes)
         {

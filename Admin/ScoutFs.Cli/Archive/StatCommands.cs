@@ -7,7 +7,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Archive.Calls;
-using ScoutFs.Cli.Offline.Export;
+using ScoutFs.Cli.Offline.Files;
 using ScoutFs.Cli.Offline.Import;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc.Archive;
@@ -122,7 +122,7 @@ internal static class StatCommands
             foreach (byte[] name in folder.ListNames().Order(Comparer<byte[]>.Create(
                 static (left, right) => left.AsSpan().SequenceCompareTo(right))))
             {
-                string shown = OperatingSystem.IsWindows() ? ExportNames.ToWindows(name) : NameText.Decode(name);
+                string shown = OperatingSystem.IsWindows() ? NameMap.Sfu.ToWindows(name) : NameText.Decode(name);
                 try
                 {
                     ulong bytes = await CountOfflineAsync(folder, name, () => ArchiveCommand.CallAsync(

@@ -245,18 +245,18 @@ internal sealed class VolumeExportTests
     [TestCase(". .x", ". .x")]
     [TestCase("tab\t", "tab\uf009")]
     public void ToWindows_ForbiddenCharacters_AreMapped(string name, string expected) =>
-        Assert.That(ExportNames.ToWindows(Encoding.UTF8.GetBytes(name)), Is.EqualTo(expected));
+        Assert.That(NameMap.Sfu.ToWindows(Encoding.UTF8.GetBytes(name)), Is.EqualTo(expected));
 
     [Test]
     public void ToWindows_NamesOfTheMapItself_StayDifferent()
     {
-        string mapped = ExportNames.ToWindows("a:"u8);
-        string real = ExportNames.ToWindows("a\uf03a"u8);
+        string mapped = NameMap.Sfu.ToWindows("a:"u8);
+        string real = NameMap.Sfu.ToWindows("a\uf03a"u8);
         using (Assert.EnterMultipleScope())
         {
             Assert.That(mapped, Is.Not.EqualTo(real));
-            Assert.That(ExportNames.TargetToWindows("../a:/b"u8), Is.EqualTo("..\\a\uf03a\\b"));
-            Assert.That(ExportNames.TargetToWindows("/abs"u8), Is.Null);
+            Assert.That(NameMap.Sfu.TargetToWindows("../a:/b"u8), Is.EqualTo(Path.Join("..", "a\uf03a", "b")));
+            Assert.That(NameMap.Sfu.TargetToWindows("/abs"u8), Is.Null);
         }
     }
 
