@@ -241,8 +241,13 @@ internal sealed class ArchiveCheck(
         foreach (var (store, fault) in _copies!.Unavailable.Where(_ => Replicator is not null))
             Report($"The store \"{store.Label.Name}\" was not verified: {fault}");
         await store.Set.SaveEvidenceAsync(cancellationToken);
-        if (RepairedCount > 0 || _hasAddedRecords)
-            _ = await SyncAsync(cancellationToken);
+        if (RepairedCount == 0 && !_hasAddedRecords)
+            return;
+        foreach (var (store, fault) in await SyncAsync(cancellationToken))
+        {
+            if (!_copies.Unavailable.ContainsKey(store))
+                Report(Replicator.Describe(store, fault));
+        }
     }
 
     /// <summary>Records the time of a check, by one or more processes, that has examined every inode.</summary>

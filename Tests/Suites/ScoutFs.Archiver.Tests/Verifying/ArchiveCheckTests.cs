@@ -52,6 +52,20 @@ internal sealed class ArchiveCheckTests
     }
 
     [Test]
+    public async Task Repair_ThatCannotBeReplicated_IsAFault()
+    {
+        var site = await SimulatedSite.BeginAsync("ab", hasContainers: false);
+        var restore = site.Disks['a'].TakeBackup();
+        site.Volume.Rename(10, "renamed");
+        await site.ArchiveAsync();
+        restore();
+        site.Disks['b'].Accepts = key => ObjectKind.Part.Has(key) ? throw new StoreException("It is full.") : true;
+
+        Assert.That(await site.VerifyAsync(), Is.EqualTo((2L, 1L)));
+        Assert.That(site.Said[^1], Does.StartWith("The store \"b\" is not up to date"));
+    }
+
+    [Test]
     public async Task Record_ThatTheStoreHasLost_IsWrittenAgain([Values] bool isOffline)
     {
         var archive = await MakeAsync();
