@@ -89,9 +89,7 @@ internal sealed class DeletionExecutor(
         if (plan is not { Guarded: [var name, ..], Losses.Count: > 0 })
             return;
         throw new NodeException(string.Join('\n', plan.Losses.Concat(plan.Notices).Concat(plan.Mistakes)
-            .Append($"The store \"{name}\" was not removed, because it may have the only copy. "
-                + "Put it back as it was, stop the archivers, and run \"scoutfs-archiver verify\" until "
-                + $"that finds no fault. If the store is lost, run \"scoutfs-archiver init --abandon {name}\".")
+            .Append(plan.DescribeRefusal(name))
             .Select(line => NameText.Escape(line))));
     }
 

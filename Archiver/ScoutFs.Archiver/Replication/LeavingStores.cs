@@ -117,15 +117,23 @@ internal sealed class LeavingStores(
         var successors = former.SelectMany(store => store.Label!.Stores.Split(' ').Where(name => members is []
             || (name == store.Settings.Name && members.TrueForAll(one => (one.LabeledName ?? name) != name)))).ToList();
         var open = successors.Except(abandoned).ToList();
-        foreach (var store in leaving.Where(store => open.Contains(store.Label.Name)))
-        {
-            if (await Attempt.OnStoreAsync(() => store.RequireMemberAsync(end)) is null)
-                _ = open.Remove(store.Label.Name);
-        }
+        if (open is [])
+            return successors;
+        var current = await leaving.ToAsyncEnumerable()
+            .Where(async (store, token) => await Attempt.OnStoreAsync(() => store.RequireMemberAsync(token)) is null)
+            .ToListAsync(end);
+        _ = open.RemoveAll(name => current.Exists(store => store.Label.Name == name));
+        if (open is [])
+            return successors;
 
-        return open is [] ? successors : throw new NodeException(NameText.Escape(
-            $"{former[0].Store.Name} has left the archive, and this host cannot read what has replaced it. Nothing was "
-            + "changed. Use the new configuration; to take the store back, add it there under a new name. If the "
-            + $"replacement is lost, add --abandon {string.Join(" --abandon ", open)}."));
+        string cause = "this host cannot read what has replaced it";
+        string loss = $" If the current stores are lost, add --abandon {string.Join(" --abandon ", open)}.";
+        if (leaving.Find(store => open.Contains(store.Label.Name)) is { } next)
+            cause = $"so has {next.Name}, which replaced it. This host does not know where the archive is now";
+        else if (current.Find(store => !successors.Contains(store.Label.Name)) is { } last)
+            (cause, loss) = ($"the stores have changed again since: this host last used {last.Name}", "");
+        throw new NodeException(NameText.Escape(
+            $"{former[0].Store.Name} has left the archive, and {cause}. Nothing was changed. Use the current "
+            + $"configuration; to take the store back, add it there under a new name.{loss}"));
     }
 }

@@ -159,6 +159,8 @@ internal sealed class StoreSetup(
             Guarded = isArchived ? guarded : [.. guarded.Except(unread)],
             GuardedForOffline = guarded,
             Fenced = isArchived && Leaving.IsSameVolume ? leaving : [],
+            Moves = [.. moved.ExceptBy(Leaving.Removed, old => old.Name)
+                .Select(old => (old.Name, old.Location, !unread.Contains(old.Name)))],
             Mistakes = mistakes,
             Notices = [.. notices],
         };
