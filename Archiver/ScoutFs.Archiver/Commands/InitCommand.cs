@@ -162,7 +162,10 @@ internal static class InitCommand
             async _ => plan = await setup.PlanAsync(volume, last?.Stores ?? [], abandoned, cancellationToken),
             () => setup.CheckedCount);
         var stores = await setup.ApplyAsync(cancellationToken);
-        host.RememberSettings(setup.Mark.Id, file, settings.Stores);
+
+        // Only the volume shows that a swapped disk is behind, so the next "init" must compare that one again.
+        var uncompared = volume is null ? setup.Leaving.Copied.Except(abandoned) : [];
+        host.RememberSettings(setup.Mark.Id, file, settings.Stores.ExceptBy(uncompared, store => store.Name));
         foreach (string line in plan.Losses.Concat(plan.Notices).Concat(plan.Mistakes))
             await MarkedErrors.NoteAsync(NameText.Escape(line));
         foreach (var (location, isNew) in stores)

@@ -43,20 +43,23 @@ internal class ArchiverHost
     /// <summary>The files that have keys.</summary>
     public virtual SecretFiles Secrets { get; } = new();
 
+    /// <summary>What this host remembers of the last "init".</summary>
+    protected virtual EarlierConfiguration Earlier => new(StateDirectory.Path);
+
     /// <inheritdoc cref="ArchiverConfiguration.Read(string?)"/>
     public virtual ArchiverSettings ReadSettings(string? file) => ArchiverConfiguration.Read(file);
 
     /// <inheritdoc cref="EarlierConfiguration.Read"/>
     public virtual ArchiverSettings? RecallSettings(string archiveId, string volume) =>
-        EarlierConfiguration.Read(archiveId, volume);
+        Earlier.Read(archiveId, volume);
 
     /// <inheritdoc cref="EarlierConfiguration.Write"/>
     public virtual void RememberSettings(string archiveId, string file, IEnumerable<StoreSettings> stores) =>
-        EarlierConfiguration.Write(archiveId, file, stores);
+        Earlier.Write(archiveId, file, stores);
 
     /// <inheritdoc cref="EarlierConfiguration.ListCopied"/>
     public virtual string[] ListCopiedStores(string archiveId, ArchiverSettings settings) =>
-        EarlierConfiguration.ListCopied(archiveId, settings);
+        Earlier.ListCopied(archiveId, settings);
 
     /// <inheritdoc cref="StoreSettings.Open"/>
     public virtual IObjectStore OpenMedium(StoreSettings settings) =>

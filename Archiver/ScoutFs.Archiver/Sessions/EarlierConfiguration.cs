@@ -16,36 +16,40 @@ namespace ScoutFs.Archiver.Sessions;
 /// <summary>A copy of the configuration of this host's last "init", or else of its first "run". With it, the next
 /// "init" reads a store that was removed.</summary>
 /// <remarks>It is not kept in a store, whose contents must not decide where credentials are sent.</remarks>
-internal static class EarlierConfiguration
+/// <param name="state">The state directory.</param>
+internal sealed class EarlierConfiguration(string state)
 {
     private const string Stamps = ".stamps";
 
     /// <summary>Reads that of a mount point, or else the archive's last one; null: there is no valid one.</summary>
-    public static ArchiverSettings? Read(string archiveId, string volume) =>
+    public ArchiverSettings? Read(string archiveId, string volume) =>
         Try(() => ArchiverConfiguration.Read(PathOf(archiveId, volume)))
         ?? Try(() => ArchiverConfiguration.Read(PathOf(archiveId, "")));
 
     /// <summary>Names of the directory stores whose mark was replaced by a copy since then.</summary>
-    public static string[] ListCopied(string archiveId, ArchiverSettings settings)
+    public string[] ListCopied(string archiveId, ArchiverSettings settings)
     {
-        string[] known = Try(() => File.ReadAllLines(PathOf(archiveId, settings.Volume) + Stamps)) ?? [];
+        string[] known = ReadStamps(archiveId, settings.Volume);
         return
         [
             .. from store in settings.Stores
                let stamp = StampOf(store)
-               where known.Any(old => old != stamp && old.Split(' ')[0] == stamp?.Split(' ')[0])
+               where known.Any(old => old != stamp && KeyOf(old) == KeyOf(stamp))
                select store.Name,
         ];
     }
 
-    /// <summary>Replaces it with a file, and notes which files the marks of some stores are.</summary>
+    /// <summary>Replaces it with a file, and notes which files the marks of some stores are. What was noted of other
+    /// stores, and of those that are away, is kept: a later "init" must still notice a swap of their disks.</summary>
     /// <remarks>If that fails, the next "init" assumes that a removed store has whatever the others lack.</remarks>
-    public static void Write(string archiveId, string file, IEnumerable<StoreSettings> stores) => _ = Try(() =>
+    public void Write(string archiveId, string file, IEnumerable<StoreSettings> stores) => _ = Try(() =>
     {
-        string path = PathOf(archiveId, ArchiverConfiguration.Read(file).Volume);
+        string volume = ArchiverConfiguration.Read(file).Volume;
+        string path = PathOf(archiveId, volume);
+        var stamps = stores.Select(StampOf).OfType<string>().UnionBy(ReadStamps(archiveId, volume), KeyOf);
         Replace(PathOf(archiveId, ""), File.ReadAllBytes(file));
         Replace(path, File.ReadAllBytes(file));
-        Replace(path + Stamps, Encoding.UTF8.GetBytes(string.Join('\n', stores.Select(StampOf).OfType<string>())));
+        Replace(path + Stamps, Encoding.UTF8.GetBytes(string.Join('\n', stamps)));
         return path;
     });
 
@@ -54,6 +58,11 @@ internal static class EarlierConfiguration
         File.Delete(path);
         TrustedPaths.WriteNewFile(path, "state directory", text);
     }
+
+    private string[] ReadStamps(string archiveId, string volume) =>
+        Try(() => File.ReadAllLines(PathOf(archiveId, volume) + Stamps)) ?? [];
+
+    private static string? KeyOf(string? stamp) => stamp?.Split(' ')[0];
 
     // The digest includes the bytes, because an upgrade replaces the mark too.
     private static string? StampOf(StoreSettings store) => !store.IsDirectory ? null : Try(() =>
@@ -76,8 +85,8 @@ internal static class EarlierConfiguration
     }
 
     // The ID comes from a store, and may be any text.
-    private static string PathOf(string archiveId, string volume) =>
-        Path.Join(StateDirectory.Prepare("archives"), DigestOf(archiveId + volume) + ".json");
+    private string PathOf(string archiveId, string volume) =>
+        Path.Join(StateDirectory.Prepare(state, "archives"), DigestOf(archiveId + volume) + ".json");
 
     private static string DigestOf(string text) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..32];
