@@ -99,8 +99,9 @@ internal sealed class OpenFileState(ulong ino)
     /// </summary>
     public ulong? LastEnd { get; set; }
 
-    /// <summary>The thread and offset of the last WRITE that has failed since the size was last set; or null.</summary>
-    public Tuple<uint, ulong>? FailedWrite { get; set; }
+    /// <summary>The failed write, until the next write or truncate; or null. Accessed under the kernel's inode lock,
+    /// which is held from a write until its rollback.</summary>
+    public FailedWrite? FailedWrite { get; set; }
 
     /// <summary>It was created by O_TMPFILE and has had no name yet.</summary>
     public bool IsLinkable { get; set; }

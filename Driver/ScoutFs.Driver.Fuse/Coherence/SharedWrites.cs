@@ -43,6 +43,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
     {
         var file = pages.Files.FindOpen(request.Header.Node)!;
         var wanted = request.Arguments<FuseWriteIn>();
+        file.FailedWrite = null;
         var buffered = IsBuffered(wanted) ? file.Buffered : null;
         bool resizes = file.ShowsPages
             && (wanted.Offset + wanted.Length > sizeBytes || pages.Sizes.IsUnverified(file.Ino));
@@ -75,14 +76,18 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         return (outcome.Error, outcome.Written);
     }
 
-    /// <summary>Drops the pages of a buffered WRITE that has failed or was short, at whichever step.</summary>
+    /// <summary>Drops the pages of a buffered WRITE that has failed or was short, at whichever step. Records a failed
+    /// direct one for <see cref="WriteRollbacks"/>.</summary>
     /// <remarks>Mappings still show its data, and no lease makes a handoff drop it. The drop runs in the background,
     /// because the last page may stay locked until the reply.</remarks>
-    public void OnIncomplete(FuseRequest request)
+    public void OnIncomplete(FuseRequest request, bool hasFailed)
     {
         var wanted = request.Arguments<FuseWriteIn>();
         if (IsBuffered(wanted))
             _ = pages.DropUnleasedAsync(request.Header.Node, wanted.Offset, wanted.Length);
+        else if (hasFailed)
+            pages.Files.FindOpen(request.Header.Node)?.FailedWrite =
+                new(request.Header.Pid, wanted.Handle, wanted.Offset);
     }
 
     private static bool IsBuffered(in FuseWriteIn write) =>

@@ -3,35 +3,68 @@ using System.Runtime.InteropServices;
 using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.Callers;
 using ScoutFs.Driver.Fuse.Protocol;
+using ScoutFs.Volume.Mounting;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse.Coherence;
 
-/// <summary>Recognizes the truncate with which the kernel undoes a failed direct write past its cached size.</summary>
+/// <summary>Refuses the truncate with which the kernel undoes a failed direct write past its cached size.</summary>
 /// <remarks>That SETATTR states the cached size, so it would discard what other nodes have appended. It looks like that
-/// of ftruncate(2), but comes from within the writer's call. Thread-safe.</remarks>
-/// <param name="files">Files that are open.</param>
-internal sealed class WriteRollbacks(OpenFileTable files)
+/// of ftruncate(2). The kernel ignores an error in its own truncate and reports one to an application, so a refusal is
+/// safe for both. Thread-safe.</remarks>
+/// <param name="fs">The filesystem.</param>
+/// <param name="pages">Open files and their sizes.</param>
+internal sealed class WriteRollbacks(FileSystem fs, PageCacheCoherence pages)
 {
     private readonly SystemCalls _calls = new();
 
-    /// <summary>Records a WRITE that has failed or was short.</summary>
-    public void OnIncomplete(FuseRequest request) => files.FindOpen(request.Header.Node)?.FailedWrite =
-        new(request.Header.Pid, request.Arguments<FuseWriteIn>().Offset);
-
-    /// <summary>Whether a SETATTR that sets the size is such a truncate.</summary>
-    public async ValueTask<bool> IsRollbackAsync(FuseRequest request)
+    private enum Call
     {
-        if (files.FindOpen(request.Header.Node) is not { FailedWrite: var (thread, offset) } file)
-            return false;
-        file.FailedWrite = null;
-        ulong size = request.Arguments<FuseSetAttrIn>().Size;
-        return thread == request.Header.Pid && (size == offset || file.HasHadSize(size))
-            && !await _calls.IdentifyAsync(thread, Truncates);
+        Unknown,
+        Truncate,
+        AsyncWrite,
     }
 
-    // truncate, ftruncate, and the opens, which may have O_TRUNC.
-    private static bool Truncates(ReadOnlySpan<byte> line, Architecture cpu) =>
-        SystemCalls.TryParse(line, out int number, stackalloc ulong[SystemCalls.ValueCount])
-        && (cpu, number) is (Architecture.X64, 76 or 77 or 2 or 85 or 257 or 437)
-            or (Architecture.Arm64, 45 or 46 or 56 or 437);
+    /// <summary>Decides whether a SETATTR may set the size.</summary>
+    /// <returns>Stale if it may be a rollback and would change the size. Otherwise, unless it is null, the change
+    /// counter that the inode must still have when it is truncated.</returns>
+    public async ValueTask<(FsError Error, ulong? Version)> AdmitAsync(FuseRequest request)
+    {
+        if (pages.Files.FindOpen(request.Header.Node) is not { } file)
+            return default;
+        var wanted = request.Arguments<FuseSetAttrIn>();
+        var failed = file.FailedWrite;
+        file.FailedWrite = null;
+
+        // A rollback has the writer's handle; truncate(2) and O_TRUNC have none.
+        if ((wanted.Valid & FuseSetAttrValid.Handle) == 0)
+            return default;
+        var call = await _calls.IdentifyAsync(request.Header.Pid, Parse);
+        if (call != Call.Unknown)
+            return (call == Call.Truncate ? FsError.None : FsError.Stale, null);
+
+        // A write can also fail before the kernel has sent a WRITE, as with a bad address.
+        bool followsFailure = failed is not null && failed.Thread == request.Header.Pid
+            && failed.Handle == wanted.Handle && (wanted.Size == failed.Offset || file.HasHadSize(wanted.Size));
+        if (!followsFailure && await pages.Sizes.PeekAsync(file.Ino) != wanted.Size)
+            return default;
+        var (error, item) = await fs.GetAttributesAsync(file.Ino, request.Interrupted);
+        return (error == FsError.None && item.Size != wanted.Size ? FsError.Stale : error, item.Version.Value);
+    }
+
+    private static Call Parse(ReadOnlySpan<byte> line, Architecture cpu)
+    {
+        if (!SystemCalls.TryParse(line, out int number, stackalloc ulong[SystemCalls.ValueCount]))
+            return Call.Unknown;
+        return (cpu, number) switch
+        {
+            // ftruncate, then the ftruncate and ftruncate64 of 32-bit processes. No call that writes, of either width,
+            // has one of these numbers.
+            (Architecture.X64, 77 or 93 or 194) or (Architecture.Arm64, 46 or 93 or 194) => Call.Truncate,
+
+            // io_submit
+            (Architecture.X64, 209) or (Architecture.Arm64, 2) => Call.AsyncWrite,
+            _ => Call.Unknown,
+        };
+    }
 }

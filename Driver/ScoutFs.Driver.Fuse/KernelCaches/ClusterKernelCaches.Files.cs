@@ -123,14 +123,11 @@ internal sealed partial class ClusterKernelCaches
         _writes.WriteAsync(request, sizeBytes);
 
     /// <inheritdoc/>
-    public void OnWriteIncomplete(FuseRequest request)
-    {
-        _writes.OnIncomplete(request);
-        _rollbacks.OnIncomplete(request);
-    }
+    public void OnWriteIncomplete(FuseRequest request, bool hasFailed) => _writes.OnIncomplete(request, hasFailed);
 
     /// <inheritdoc/>
-    public ValueTask<bool> IsWriteRollbackAsync(FuseRequest request) => _rollbacks.IsRollbackAsync(request);
+    public ValueTask<(FsError Error, ulong? Version)> AdmitTruncationAsync(FuseRequest request) =>
+        _rollbacks.AdmitAsync(request);
 
     /// <inheritdoc/>
     public OpenFileState? BeginWriteback(ulong ino)

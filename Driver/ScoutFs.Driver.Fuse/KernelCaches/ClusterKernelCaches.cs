@@ -87,7 +87,7 @@ internal sealed partial class ClusterKernelCaches : IKernelCaches
         if (fileLocks is not null)
             _fileLocks = new FuseFileLocks(fileLocks, deadline, new SingleWriterClaims(fs, fs.Shares!), _notices);
         _writes = new SharedWrites(fs, _pages, _notices);
-        _rollbacks = new WriteRollbacks(_pages.Files);
+        _rollbacks = new WriteRollbacks(fs, _pages);
         fs.Notices?.SetRecipient(_notices.ReceiveAsync);
     }
 

@@ -145,10 +145,11 @@ internal interface IKernelCaches
 
     /// <summary>Records that an application's WRITE has failed or was short, also before <see cref="WriteAsync"/>.
     /// </summary>
-    void OnWriteIncomplete(FuseRequest request);
+    void OnWriteIncomplete(FuseRequest request, bool hasFailed);
 
-    /// <summary>Whether a SETATTR of the size must be ignored, because it only undoes a failed write.</summary>
-    ValueTask<bool> IsWriteRollbackAsync(FuseRequest request);
+    /// <summary>Refuses a SETATTR of the size that may only undo a failed write.</summary>
+    /// <returns>The refusal; or, unless it is null, the change counter that the inode must still have.</returns>
+    ValueTask<(FsError Error, ulong? Version)> AdmitTruncationAsync(FuseRequest request);
 
     /// <summary>Records the arrival of a writeback.</summary>
     /// <returns>The file to which the caller reports its end, if writebacks are counted.</returns>

@@ -171,12 +171,12 @@ internal sealed class StandaloneKernelCaches(FileSystem fs, FuseNotifier notifie
         await PutAsync(request) is { Error: not FsError.NoSpace } done ? done : await PutWhenFreeAsync(request);
 
     /// <inheritdoc/>
-    public void OnWriteIncomplete(FuseRequest request)
+    public void OnWriteIncomplete(FuseRequest request, bool hasFailed)
     {
     }
 
     /// <inheritdoc/>
-    public ValueTask<bool> IsWriteRollbackAsync(FuseRequest request) => new(false);
+    public ValueTask<(FsError Error, ulong? Version)> AdmitTruncationAsync(FuseRequest request) => default;
 
     /// <inheritdoc/>
     public OpenFileState? BeginWriteback(ulong ino) => null;

@@ -99,8 +99,7 @@ internal sealed partial class FuseOperations
         var wanted = request.Arguments<FuseSetAttrIn>();
 
         // The kernel treats our own cache-control call as a write and asks to clear set-ID bits. Change nothing.
-        if ((wanted.Valid == 0 && _caches.IsOwn(request.Header.Pid))
-            || ((wanted.Valid & FuseSetAttrValid.Size) != 0 && await _kernelCaches.IsWriteRollbackAsync(request)))
+        if (wanted.Valid == 0 && _caches.IsOwn(request.Header.Pid))
         {
             (var ownError, var own) = await _fs.GetAttributesAsync(ino, request.Interrupted);
             ReplyAttributes(request, ownError, await WithPreallocationAsync(ino, own, request.Interrupted));
@@ -114,10 +113,13 @@ internal sealed partial class FuseOperations
             KeepTime(ino);
         if ((wanted.Valid & FuseSetAttrValid.Size) != 0)
         {
+            (error, ulong? version) = await _kernelCaches.AdmitTruncationAsync(request);
+
             // Truncating to 0 needs no recall.
-            (error, item) = wanted.Size != 0 && !_recalls.IsForAll && await IsRefusedChangeAsync(request)
-                ? (FsError.Offline, default)
-                : await TruncateAsync(ino, wanted.Size, request.Interrupted);
+            if (error == FsError.None && wanted.Size != 0 && !_recalls.IsForAll && await IsRefusedChangeAsync(request))
+                error = FsError.Offline;
+            if (error == FsError.None)
+                (error, item) = await TruncateAsync(ino, wanted.Size, version, request.Interrupted);
         }
 
         bool clearsSetId = ClearsSetId(wanted.Valid);
@@ -149,12 +151,13 @@ internal sealed partial class FuseOperations
     private static bool ClearsSetId(FuseSetAttrValid valid) => valid == 0 || (valid & FuseSetAttrValid.KillSetId) != 0;
 
     private async ValueTask<(FsError Error, InodeItem Item)> TruncateAsync(
-        ulong ino, ulong size, CancellationToken interrupted)
+        ulong ino, ulong size, ulong? version, CancellationToken interrupted)
     {
+        var expected = new AttributeChanges { Version = version };
         using var resize = _kernelCaches.BeginTruncation(ino);
         var (error, item) = _deferred.Has(ino)
-            ? await _deferred.SetSizeAsync(ino, size, () => _fs.TruncateAsync(ino, size, interrupted))
-            : await _fs.TruncateAsync(ino, size, interrupted);
+            ? await _deferred.SetSizeAsync(ino, size, () => _fs.TruncateAsync(ino, size, expected, interrupted))
+            : await _fs.TruncateAsync(ino, size, expected, interrupted);
         if (error == FsError.None)
             await _kernelCaches.ReportTruncationAsync(ino, size);
         _kernelCaches.OnPagesDiscarded(ino);

@@ -115,8 +115,8 @@ internal sealed partial class FuseOperations
             file?.OnWritebackEnded();
         }
 
-        if (!isWriteback && written < bytes.Length)
-            _kernelCaches.OnWriteIncomplete(request);
+        if (!isWriteback && (written < bytes.Length || error != FsError.None))
+            _kernelCaches.OnWriteIncomplete(request, hasFailed: error != FsError.None);
         if (error != FsError.None)
         {
             request.Reply(error);

@@ -176,7 +176,7 @@ internal sealed partial class FuseOperations
         if (!await IsPlainOpenAsync(request, ino, item, truncates))
             error = FsError.Stale;
         else if (truncates)
-            (error, item) = await TruncateAsync(ino, 0, request.Interrupted);
+            (error, item) = await TruncateAsync(ino, 0, version: null, request.Interrupted);
         if (error == FsError.None && truncates)
             error = await RemoveCapabilityAsync(ino, item);
         if (error == FsError.None)

@@ -171,6 +171,7 @@ internal enum FuseSetAttrValid : uint
     Size = 1 << 3,
     Atime = 1 << 4,
     Mtime = 1 << 5,
+    Handle = 1 << 6,
     AtimeNow = 1 << 7,
     MtimeNow = 1 << 8,
     Ctime = 1 << 10,

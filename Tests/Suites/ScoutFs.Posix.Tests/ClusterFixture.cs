@@ -18,10 +18,13 @@ public abstract class ClusterFixture
     /// <summary>Further mount options of all nodes, each with a comma before it.</summary>
     private protected virtual string Options => "";
 
+    /// <summary>The nodes can identify the system calls of the tests.</summary>
+    private protected virtual bool MayTrace => true;
+
     [OneTimeSetUp]
     public async Task MountAsync()
     {
-        Cluster = await TestCluster.MountAsync(Options);
+        Cluster = await TestCluster.MountAsync(Options, mayTrace: MayTrace);
         Roots = [.. Enumerable.Range(0, TestCluster.Nodes).Select(node => Folder.At(Cluster.PlaceOf(node)))];
     }
 

@@ -44,11 +44,16 @@ internal sealed class NodeProcess : IDisposable
         $$"""{ "logging": { "directory": "{{folder}}/log" }, "unmount": { "patienceSeconds": 3 } }""");
 
     /// <summary>Starts a node; programs can use the directory when it returns.</summary>
-    public static async Task<NodeProcess> StartAsync(string folder, string mountPoint, string options)
+    /// <remarks>A node that may not trace the tests cannot identify their system calls.</remarks>
+    public static async Task<NodeProcess> StartAsync(
+        string folder, string mountPoint, string options, bool mayTrace = true)
     {
+        string[] command = mayTrace ? [Program] : ["setpriv", "--bounding-set", "-sys_ptrace", Program];
+
         // It ends with its standard input, so that tests that are killed leave none behind.
-        Process process = Process.Start(new ProcessStartInfo(Program,
+        Process process = Process.Start(new ProcessStartInfo(command[0],
         [
+            .. command.Skip(1),
             "--meta", Path.Combine(folder, "meta"), "--data", Path.Combine(folder, "data"),
             "--mount-point", mountPoint, "-o", options,
             "--config", Path.Combine(folder, "scoutfs.json"), "--ready-fd", "1", "--until-eof",

@@ -22,13 +22,15 @@ internal sealed class TestCluster : IAsyncDisposable
 
     private readonly string _folder = Directory.CreateTempSubdirectory("scoutfs-cluster-").FullName;
     private readonly NodeProcess?[] _nodes = new NodeProcess?[Nodes];
+    private bool _mayTrace;
 
     /// <summary>Makes a volume and mounts it.</summary>
     /// <param name="options">Further mount options, each with a comma before it.</param>
     /// <param name="count">How many of the nodes start; at least a majority.</param>
-    public static async Task<TestCluster> MountAsync(string options = "", int count = Nodes)
+    /// <param name="mayTrace">The nodes can identify the system calls of the tests.</param>
+    public static async Task<TestCluster> MountAsync(string options = "", int count = Nodes, bool mayTrace = true)
     {
-        var cluster = new TestCluster();
+        var cluster = new TestCluster { _mayTrace = mayTrace };
         try
         {
             await cluster.FormatAsync();
@@ -52,7 +54,8 @@ internal sealed class TestCluster : IAsyncDisposable
         // Longer than a busy machine keeps a program from running: others would take it for dead, and end it.
         _folder,
         PlaceOf(node),
-        $"allow_other,cluster,quorum_slot_nr={node},quorum_heartbeat_timeout_ms=10000,ino_spread_count=0{options}");
+        $"allow_other,cluster,quorum_slot_nr={node},quorum_heartbeat_timeout_ms=10000,ino_spread_count=0{options}",
+        _mayTrace);
 
     /// <summary>What the nodes have logged last.</summary>
     public string ReadLog() => NodeProcess.ReadLog(_folder);

@@ -29,21 +29,25 @@ public sealed unsafe class AsyncQueue : IDisposable
     /// </summary>
     public Result SubmitWrite(OpenFile file, long offset, PageBuffer buffer, int flags = 0)
     {
-        const ushort Write = 1;
         fixed (byte* bytes = buffer.Bytes)
+            return SubmitWrite(file, offset, (nint)bytes, buffer.Bytes.Length, flags);
+    }
+
+    /// <summary>Begins to write from any address, which need not be valid.</summary>
+    public Result SubmitWrite(OpenFile file, long offset, nint address, int count, int flags = 0)
+    {
+        const ushort Write = 1;
+        var request = new Request
         {
-            var request = new Request
-            {
-                Flags = flags,
-                Operation = Write,
-                File = file.Number,
-                Bytes = (nint)bytes,
-                Count = buffer.Bytes.Length,
-                Offset = offset,
-            };
-            Request* list = &request;
-            return Result.Of(Libc.Syscall(IsArm ? 2 : 209, _context, 1, (nint)(&list)));
-        }
+            Flags = flags,
+            Operation = Write,
+            File = file.Number,
+            Bytes = address,
+            Count = count,
+            Offset = offset,
+        };
+        Request* list = &request;
+        return Result.Of(Libc.Syscall(IsArm ? 2 : 209, _context, 1, (nint)(&list)));
     }
 
     /// <summary>Waits until one request is done, and says what came of it.</summary>
