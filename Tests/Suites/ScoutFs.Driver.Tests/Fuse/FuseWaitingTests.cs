@@ -206,6 +206,20 @@ internal sealed class FuseWaitingTests : MountedFixture
     }
 
     [Test]
+    public async Task WriteBack_WhoseRecallFindsNoSpace_IsNamedAsLost()
+    {
+        const int Enospc = 28;
+        const FsError Failure = FsError.AgentError + Enospc;
+        var lost = new TaskCompletionSource<(ulong, ulong, int, FsError)>();
+        _operations.ChangesLost = (ino, offset, bytes, error) => lost.SetResult((ino, offset, bytes, error));
+        Assert.That(await WriteAsync(Block, Random(4096), WriteBack), Is.Zero);
+        _ = await WaitersAsync(1);
+        Assert.That(Fs.FailWaiting(_ino, 0, 9, DataWaitOp.Write, Failure), Is.EqualTo(1));
+        Assert.That(await lost.Task, Is.EqualTo((_ino, Block, 4096, Failure)));
+        Assert.That((await AskAsync(FuseOpcode.Fsync, _ino, default(FuseFsyncIn))).Errno, Is.EqualTo(Enospc));
+    }
+
+    [Test]
     public async Task WriteBack_ThatStillWaitsAtTheEnd_IsNamedAsLost()
     {
         var lost = new TaskCompletionSource<(ulong, ulong, int, FsError)>();
