@@ -53,7 +53,8 @@ internal static class RecallsCommand
             HelpName = "PROGRAM:PROGRAM...",
             Description = "Disable recalls for these process names. Their reads of offline data fail, unless it is "
                 + "cached or, on Windows, another program may have the file mapped. The names replace the current "
-                + "list, including the default scanners.",
+                + "list, including the default scanners. Does not apply to processes outside the daemon's PID "
+                + "namespace.",
         };
         var off = new Option<bool>("--off") { Description = "Disable recalls for all processes." };
         var on = new Option<bool>("--on")
