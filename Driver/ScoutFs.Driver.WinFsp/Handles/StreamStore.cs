@@ -167,12 +167,9 @@ internal sealed class StreamStore(FileSystem fs, NameLookup names, OpenFiles ope
         OpenFile file, byte[] name, CancellationToken cancellationToken)
     {
         ulong ino = file.Ino;
-        var (error, xattrs) = await _fs.ListXattrsAsync(
-            ino, cancellationToken, other => other.AsSpan().SequenceEqual(name));
+        (var error, byte[] value, ulong id) = await _fs.GetXattrWithIdAsync(ino, name, cancellationToken);
         if (error != FsError.None)
             return (error, []);
-        if (xattrs.Find(static xattr => xattr.Value is not null) is not { Value: { } value, Id: var id })
-            return (FsError.NoXattr, []);
         if (file.StreamIdentity is { } known && known.Ino == ino)
             return known.XattrId == id ? (FsError.None, value) : (FsError.NoXattr, []);
         file.StreamIdentity = new(ino, id);

@@ -16,6 +16,9 @@ public struct GetXattrOperation(ulong ino, ReadOnlyMemory<byte> name) : IOperati
     /// <summary>The value.</summary>
     public byte[] Value { get; private set; } = [];
 
+    /// <summary>The xattr's ID, which changes if it is removed and created again.</summary>
+    public ulong Id { get; private set; }
+
     /// <inheritdoc/>
     public bool Attempt(OperationContext context)
     {
@@ -37,6 +40,7 @@ public struct GetXattrOperation(ulong ino, ReadOnlyMemory<byte> name) : IOperati
             return false;
         Error = error;
         Value = value;
+        Id = xattr.Id;
         return true;
     }
 }

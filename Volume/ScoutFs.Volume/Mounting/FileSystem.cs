@@ -365,6 +365,14 @@ public sealed partial class FileSystem : IDisposable
         return (error, error == FsError.None ? done.Value : []);
     }
 
+    /// <summary>As <see cref="GetXattrAsync"/>, and also returns <see cref="GetXattrOperation.Id"/>.</summary>
+    public async ValueTask<(FsError Error, byte[] Value, ulong Id)> GetXattrWithIdAsync(
+        ulong ino, ReadOnlyMemory<byte> name, CancellationToken cancellationToken)
+    {
+        var (error, done) = await _runner.RunAsync(new GetXattrOperation(ino, name), cancellationToken);
+        return (error, error == FsError.None ? done.Value : [], done.Id);
+    }
+
     /// <summary>Lists xattrs, hidden ones too, but no volume settings.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="cancellationToken">Cancels a wait.</param>
