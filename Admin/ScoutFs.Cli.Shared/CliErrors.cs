@@ -73,6 +73,7 @@ internal static class CliErrors
             [FsError.BadHandle] = (9, "Bad file descriptor"),
             [FsError.OtherVolume] = (18, "Invalid cross-device link"),
             [FsError.UnknownRequest] = (25, "Inappropriate ioctl for device"),
+            [FsError.FileInUse] = (26, "Text file busy"),
             [FsError.AgentError] = (5, "Input/output error"),
         }.ToFrozenDictionary();
 

@@ -62,6 +62,7 @@ public static class ErrnoMap
         FsError.BadHandle => 9,
         FsError.OtherVolume => 18,
         FsError.UnknownRequest => NotTty,
+        FsError.FileInUse => 26,
 
         // The kernel accepts no larger errno from a filesystem.
         > FsError.AgentError and < FsError.AgentError + KernelLimit => error - FsError.AgentError,

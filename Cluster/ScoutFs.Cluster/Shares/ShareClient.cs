@@ -148,6 +148,15 @@ internal sealed class ShareClient(Lock mutex, Func<WireCommand, ReadOnlySpan<byt
         _idle.Clear();
         foreach (var (key, file) in _files)
         {
+            // Linux nodes check this grant at each write, which must not have to wait for the end of a recovery.
+            if (key == ShareKey.WindowsNodes && isServed && file.Granted != ShareBits.None)
+            {
+                Report(key, file.Granted);
+                if (file.CountUsers == 0)
+                    _idle.AddLast(file.IdleNode);
+                continue;
+            }
+
             // Revoke even bits in use: under a leader without share modes, other mounts may have conflicting opens.
             file.Granted = ShareBits.None;
             if (file.CountUsers == 0)

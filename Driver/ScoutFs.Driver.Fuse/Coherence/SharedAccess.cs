@@ -6,7 +6,7 @@ namespace ScoutFs.Driver.Fuse.Coherence;
 [Flags]
 internal enum SharedAccess : ulong
 {
-    /// <summary>Only for write(2), or by the daemon itself.</summary>
+    /// <summary>By the daemon itself.</summary>
     None = 0,
 
     /// <summary>It can be mapped, and its pages can be changed without a request.</summary>
@@ -20,4 +20,10 @@ internal enum SharedAccess : ulong
 
     /// <summary>It is open only for reading, and no other node had used it recently.</summary>
     IsQuiet = 8,
+
+    /// <summary>A program has it open for writing.</summary>
+    Writes = 16,
+
+    /// <summary>The kernel has opened it to run it.</summary>
+    Runs = 32,
 }

@@ -24,7 +24,15 @@ internal sealed partial class ClusterKernelCaches
         var access = AccessOf(request);
         if ((access & ~SharedAccess.UsesPageCache) == SharedAccess.Reads && ShouldUsePageCache(request))
             access |= SharedAccess.UsesPageCache | SharedAccess.IsQuiet;
-        var error = await _pages.OpenAsync(request.Header.Node, access, request.Interrupted);
+        var error = FsError.None;
+        if (ShareModes is not null && (request.Arguments<uint>() & FuseCreateIn.Execute) != 0)
+        {
+            access |= SharedAccess.Runs;
+            error = await ShareModes.ClaimRunAsync(request.Header.Node, request.Interrupted);
+        }
+
+        if (error == FsError.None)
+            error = await OpenExistingAsync(request.Header.Node, access, request.Interrupted);
         if (error == FsError.None)
             request.Reply(NewOpenFile(access));
         else
@@ -37,9 +45,11 @@ internal sealed partial class ClusterKernelCaches
     public SharedAccess AccessOf(FuseRequest request) => (request.Arguments<uint>() & FuseCreateIn.AccessMode) switch
     {
         _ when _files.IsOwn(request.Header.Pid) => SharedAccess.None,
-        FuseCreateIn.WriteOnly => SharedAccess.None,
+        FuseCreateIn.WriteOnly => SharedAccess.Writes,
+        FuseNative.ReadWrite when !_options.HasSharedMappings => SharedAccess.Reads | SharedAccess.Writes,
+        FuseNative.ReadWrite =>
+            SharedAccess.Reads | SharedAccess.Writes | SharedAccess.ChangesPages | RequiredCachingOf(request),
         _ when !_options.HasSharedMappings => SharedAccess.Reads,
-        FuseNative.ReadWrite => SharedAccess.Reads | SharedAccess.ChangesPages | RequiredCachingOf(request),
         _ => SharedAccess.Reads | RequiredCachingOf(request),
     };
 
@@ -47,6 +57,7 @@ internal sealed partial class ClusterKernelCaches
     /// <remarks>A handoff waits until the kernel knows the inode, but not for as long as a commit may take.</remarks>
     public uint OnCreated(ulong ino, SharedAccess access, bool isUnnamed)
     {
+        ShareModes?.OnOpened(ino, access);
         var file = _pages.Files.Open(ino, access);
         file.IsLinkable = isUnnamed;
         file.OnSizeGiven(0);
@@ -54,8 +65,14 @@ internal sealed partial class ClusterKernelCaches
     }
 
     /// <inheritdoc/>
-    public ValueTask<FsError> OpenExistingAsync(ulong ino, SharedAccess access, CancellationToken interrupted) =>
-        _pages.OpenAsync(ino, access, interrupted);
+    public async ValueTask<FsError> OpenExistingAsync(ulong ino, SharedAccess access, CancellationToken interrupted)
+    {
+        ShareModes?.OnOpened(ino, access);
+        var error = await _pages.OpenAsync(ino, access, interrupted);
+        if (error != FsError.None)
+            ShareModes?.OnClosed(ino, access);
+        return error;
+    }
 
     /// <inheritdoc/>
     /// <remarks>File locks tell open files apart by their handles. KeepCache: invalidating at open would block on pages
@@ -67,14 +84,13 @@ internal sealed partial class ClusterKernelCaches
     };
 
     /// <inheritdoc/>
-    public void OnOpenUndelivered(ulong ino, in FuseOpenOut opened) =>
-        _pages.Files.Close(ino, (SharedAccess)opened.Handle);
+    public void OnOpenUndelivered(ulong ino, in FuseOpenOut opened) => Close(ino, (SharedAccess)opened.Handle);
 
     /// <inheritdoc/>
     public void OnRelease(FuseRequest request)
     {
         _fileLocks?.OnRelease(request);
-        _pages.Files.Close(request.Header.Node, request.Arguments<SharedAccess>());
+        Close(request.Header.Node, request.Arguments<SharedAccess>());
     }
 
     /// <inheritdoc/>
@@ -150,6 +166,12 @@ internal sealed partial class ClusterKernelCaches
 
     /// <inheritdoc/>
     public ValueTask<bool> ReleaseDataAsync(ulong ino, Func<ValueTask<bool>> step) => _pages.ReleaseAsync(ino, step);
+
+    private void Close(ulong ino, SharedAccess access)
+    {
+        _pages.Files.Close(ino, access);
+        ShareModes?.OnClosed(ino, access);
+    }
 
     // The choice lasts until the file is closed, and cached pages slow down each handoff of the lock. So they are for
     // files that are unlikely to change. A read of an offline file must wait only for its own range.

@@ -86,6 +86,8 @@ internal sealed partial class ClusterKernelCaches : IKernelCaches
         };
         if (fileLocks is not null)
             _fileLocks = new FuseFileLocks(fileLocks, deadline, new SingleWriterClaims(fs, fs.Shares!), _notices);
+        if (options.HasShareModes && fs.Shares is { } shares)
+            ShareModes = new ShareModeClaims(fs, shares, time);
         _writes = new SharedWrites(fs, _pages, _notices);
         _rollbacks = new WriteRollbacks(fs, _pages);
         fs.Notices?.SetRecipient(_notices.ReceiveAsync);
@@ -107,6 +109,9 @@ internal sealed partial class ClusterKernelCaches : IKernelCaches
 
     /// <inheritdoc/>
     public DirectoryListings Listings { get; }
+
+    /// <inheritdoc/>
+    public ShareModeClaims? ShareModes { get; }
 
     /// <inheritdoc/>
     public FuseFlags Negotiate(FuseKernel kernel, FuseFlags wanted)

@@ -3,6 +3,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.Coherence;
 using ScoutFs.Driver.Fuse.Dentries;
+using ScoutFs.Driver.Fuse.Locks;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
@@ -30,6 +31,9 @@ internal interface IKernelCaches
 
     /// <summary>The listings in progress, and those that the kernel has cached.</summary>
     DirectoryListings Listings { get; }
+
+    /// <summary>Protects files that other nodes use; null if standalone, or with share_modes=0.</summary>
+    ShareModeClaims? ShareModes { get; }
 
     /// <summary>Whether applications would take a file for one hole, although a mapping may have filled it.</summary>
     static bool MayHideMappedData(in InodeItem item) => item.Size != 0UL && item.OnlineBlocks == 0UL

@@ -4,6 +4,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.Coherence;
 using ScoutFs.Driver.Fuse.Dentries;
+using ScoutFs.Driver.Fuse.Locks;
 using ScoutFs.Driver.Fuse.PageCache;
 using ScoutFs.Driver.Fuse.Primitives;
 using ScoutFs.Driver.Fuse.Protocol;
@@ -38,6 +39,9 @@ internal sealed class StandaloneKernelCaches(FileSystem fs, FuseNotifier notifie
 
     /// <inheritdoc/>
     public DirectoryListings Listings { get; } = new(notifier.DropListingAsync, FuseNative.HasExited);
+
+    /// <inheritdoc/>
+    public ShareModeClaims? ShareModes => null;
 
     /// <inheritdoc/>
     public FuseFlags Negotiate(FuseKernel kernel, FuseFlags wanted) => wanted;

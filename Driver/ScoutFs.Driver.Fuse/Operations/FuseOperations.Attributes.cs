@@ -1,6 +1,7 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Driver.Fuse.Coherence;
 using ScoutFs.Driver.Fuse.KernelCaches;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Platform.Threading;
@@ -150,7 +151,18 @@ internal sealed partial class FuseOperations
     // An empty mask means that an unprivileged process is about to write, and the kernel wants the resulting mode.
     private static bool ClearsSetId(FuseSetAttrValid valid) => valid == 0 || (valid & FuseSetAttrValid.KillSetId) != 0;
 
+    // truncate(2) has no open file, so the call counts as one.
     private async ValueTask<(FsError Error, InodeItem Item)> TruncateAsync(
+        ulong ino, ulong size, ulong? version, CancellationToken interrupted)
+    {
+        _shareModes?.OnOpened(ino, SharedAccess.Writes);
+        var refusal = await (_shareModes?.ClaimChangeAsync(ino, interrupted) ?? default);
+        var result = refusal == FsError.None ? await SetSizeAsync(ino, size, version, interrupted) : (refusal, default);
+        _shareModes?.OnClosed(ino, SharedAccess.Writes);
+        return result;
+    }
+
+    private async ValueTask<(FsError Error, InodeItem Item)> SetSizeAsync(
         ulong ino, ulong size, ulong? version, CancellationToken interrupted)
     {
         var expected = new AttributeChanges { Version = version };

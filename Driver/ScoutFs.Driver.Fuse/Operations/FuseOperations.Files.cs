@@ -148,6 +148,9 @@ internal sealed partial class FuseOperations
         var (found, item) = killsPrivileges ? await _fs.GetAttributesAsync(ino, request.Interrupted) : default;
         if (found == FsError.Cancelled)
             return (found, 0);
+        var refusal = await (_shareModes?.ClaimChangeAsync(ino, item.Mode, request.Interrupted) ?? default);
+        if (refusal != FsError.None)
+            return (refusal, 0);
         long startedMs = Environment.TickCount64;
         var writing = _kernelCaches.WriteAsync(request, item.Size);
 
@@ -238,7 +241,9 @@ internal sealed partial class FuseOperations
 
         _kernelCaches.OnPagesDiscarded(request.Header.Node);
         bool keepsSize = (wanted.Mode & KeepSize) != 0;
-        var error = await RunAsync();
+        var error = await (_shareModes?.ClaimChangeAsync(request.Header.Node, request.Interrupted) ?? default);
+        if (error == FsError.None)
+            error = await RunAsync();
         if (error == FsError.NoSpace && (wanted.Mode & PunchHole) == 0)
         {
             ulong holes = await _fs.CountHolesAsync(

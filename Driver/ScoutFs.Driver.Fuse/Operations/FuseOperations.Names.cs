@@ -149,7 +149,8 @@ internal sealed partial class FuseOperations
         var access = _kernelCaches.AccessOf(request);
         do
         {
-            await MakeAsync(request, isUnnamed ? default : request.Name, mode, 0, default, wanted.Umask);
+            var claiming = _shareModes?.OptionsOfCreation(mode, access);
+            await MakeAsync(request, isUnnamed ? default : request.Name, mode, 0, default, wanted.Umask, claiming);
             if (request.Errno != 0)
                 continue;
             MemoryMarshal.AsRef<FuseEntryOut>(request.GetBuffer(EntryBytes).Span).AttrValidNsec =
@@ -173,6 +174,9 @@ internal sealed partial class FuseOperations
         }
 
         bool truncates = (request.Arguments<FuseCreateIn>().Flags & FuseCreateIn.Truncate) != 0;
+
+        // The claim of the truncation must last until the file counts as open.
+        _shareModes?.OnOpened(ino, access);
         if (!await IsPlainOpenAsync(request, ino, item, truncates))
             error = FsError.Stale;
         else if (truncates)
@@ -181,6 +185,7 @@ internal sealed partial class FuseOperations
             error = await RemoveCapabilityAsync(ino, item);
         if (error == FsError.None)
             error = await _kernelCaches.OpenExistingAsync(ino, access, request.Interrupted);
+        _shareModes?.OnClosed(ino, access);
         _kernelCaches.MarkSizeStale(ino);
         ReplyEntry(request, error, ino, item);
         if (error == FsError.None)
@@ -230,11 +235,12 @@ internal sealed partial class FuseOperations
         uint mode,
         uint rdev,
         ReadOnlyMemory<byte> target,
-        uint umask)
+        uint umask,
+        CreationOptions? options = null)
     {
         var creator = new Creator(request.Header.Uid, request.Header.Gid, _fs.Now, umask);
         var (error, ino, item, _) = await _fs.CreateInUseAsync(
-            request.Header.Node, name, mode, rdev, target, creator, request.Interrupted);
+            request.Header.Node, name, mode, rdev, target, creator, request.Interrupted, options);
         ReplyEntry(request, error, ino, item);
     }
 
@@ -262,8 +268,13 @@ internal sealed partial class FuseOperations
 
     private async ValueTask UnlinkAsync(FuseRequest request)
     {
-        var error = await _fs.UnlinkAsync(
-            request.Header.Node, request.Name, request.Header.Opcode == FuseOpcode.RmDir, request.Interrupted);
+        ulong directory = request.Header.Node;
+        bool isOfDirectory = request.Header.Opcode == FuseOpcode.RmDir;
+        var (error, claim) =
+            await (_shareModes?.ClaimRemovalAsync(directory, request.Name, request.Interrupted) ?? default);
+        if (error == FsError.None)
+            error = await _fs.UnlinkAsync(directory, request.Name, isOfDirectory, request.Interrupted);
+        _shareModes?.Release(claim);
         if (error == FsError.None)
             _kernelCaches.OnUnlinked(request);
         request.Reply(error);
@@ -274,14 +285,19 @@ internal sealed partial class FuseOperations
         var wanted = request.Arguments<FuseRenameIn>();
         uint flags = request.Header.Opcode == FuseOpcode.Rename2 ? wanted.Flags : 0;
         var (from, to) = (request.Header.Node, wanted.NewDirectory);
-        var error = flags switch
+        var (error, claim) = flags == 0 && _shareModes is not null
+            ? await _shareModes.ClaimRemovalAsync(to, request.SecondName, request.Interrupted)
+            : default;
+        error = flags switch
         {
+            _ when error != FsError.None => error,
             0 or RenameNoReplace => await _fs.RenameAsync(
                 from, request.Name, to, request.SecondName, isNoReplace: flags != 0, request.Interrupted),
             RenameExchange => await _fs.ExchangeAsync(
                 from, request.Name, to, request.SecondName, request.Interrupted),
             _ => FsError.Invalid,
         };
+        _shareModes?.Release(claim);
         if (error == FsError.None)
             _kernelCaches.OnRenamed(request, to, flags == RenameExchange);
         request.Reply(error);

@@ -5,11 +5,13 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.Callers;
 using ScoutFs.Driver.Fuse.KernelCaches;
+using ScoutFs.Driver.Fuse.Locks;
 using ScoutFs.Driver.Fuse.PageCache;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Driver.Fuse.Settings;
 using ScoutFs.Driver.Fuse.Threads;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 
@@ -33,6 +35,7 @@ internal sealed partial class FuseOperations
     private readonly FuseNotifier _notifier;
     private readonly DurableRequests _durable;
     private readonly IKernelCaches _kernelCaches;
+    private readonly ShareModeClaims? _shareModes;
     private readonly FuseFileCaches _caches;
     private readonly DeferredWriteback _deferred;
     private readonly MtimeGuard _mtimeGuard;
@@ -66,6 +69,8 @@ internal sealed partial class FuseOperations
         _kernelCaches = options.IsShared
             ? new ClusterKernelCaches(fs, options, notifier, files, _callerFiles, Deadline, time)
             : new StandaloneKernelCaches(fs, notifier);
+        _shareModes = _kernelCaches.ShareModes;
+        _shareModes?.Refused = (ino, holder) => CallRefused(ino, holder);
         _deferred = new DeferredWriteback(fs, files, _pendingWrites);
         _caches = new FuseFileCaches(fs, files, _deferred, notifier, _kernelCaches);
         _mtimeGuard = new MtimeGuard(files);
@@ -83,6 +88,9 @@ internal sealed partial class FuseOperations
 
     /// <summary>Called with the inode when a process is denied a recall.</summary>
     public Action<ulong> RecallRefused { get; set; } = static _ => { };
+
+    /// <summary>Called with the inode and the other node when a call fails because that node uses the file.</summary>
+    public Action<ulong, ShareHolder> CallRefused { get; set; } = static (_, _) => { };
 
     /// <summary>Which processes may trigger a recall. A change does not affect requests that already wait.</summary>
     public RecallRules Recalls

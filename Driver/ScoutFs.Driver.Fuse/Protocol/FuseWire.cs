@@ -218,6 +218,9 @@ internal struct FuseMkDirIn
 [StructLayout(LayoutKind.Sequential)]
 internal struct FuseCreateIn
 {
+    /// <summary>The kernel's flag for the open of execve(2).</summary>
+    public const uint Execute = 0x20;
+
     /// <summary>O_EXCL.</summary>
     public const uint Exclusive = 0x80;
 

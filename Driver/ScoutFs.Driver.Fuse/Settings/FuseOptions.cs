@@ -36,6 +36,9 @@ public sealed record FuseOptions
     /// <summary>Allows shared mmap in cluster mode.</summary>
     public bool HasSharedMappings { get; init; } = true;
 
+    /// <summary>Whether a cluster mount protects files that other nodes run or have open on Windows.</summary>
+    public bool HasShareModes { get; init; } = true;
+
     /// <summary>In cluster mode, lets the kernel cache dentries, listings and pages under cluster locks.</summary>
     public bool CachesUnderLocks { get; init; } = true;
 

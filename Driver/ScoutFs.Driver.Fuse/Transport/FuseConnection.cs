@@ -36,6 +36,7 @@ internal sealed partial class FuseConnection : IDisposable
             LogLost(log, bytes, offset, ino, FsErrorTable.TextOf(error));
         _operations.PageWithheld = ino => LogWithheld(log, ino);
         _operations.RecallRefused = ino => LogRefused(log, ino);
+        _operations.CallRefused = (ino, holder) => LogInUse(log, ino, holder.Describe());
     }
 
     /// <summary>The open /dev/fuse.</summary>
@@ -222,6 +223,11 @@ internal sealed partial class FuseConnection : IDisposable
         "A read of inode {Ino} has failed, because a stalled change of its size could have put zeros in the result. "
         + "The file is intact. Repeat the read.")]
     private static partial void LogWithheld(ILogger log, ulong ino);
+
+    [LoggerMessage(14, LogLevel.Warning,
+        "A call on inode {Ino} has failed with ETXTBSY, because {Node} runs the file, writes it, or has it open on "
+        + "Windows. Close it there, and repeat the call.")]
+    private static partial void LogInUse(ILogger log, ulong ino, string node);
 
     [LoggerMessage(3, LogLevel.Critical, "Internal error in {Opcode} of inode {Ino}; the mount is isolated.")]
     private static partial void LogBroken(ILogger log, Exception failure, FuseOpcode opcode, ulong ino);

@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.Globalization;
 using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
@@ -258,7 +257,9 @@ internal sealed class ShareClaims(FileSystem fs, OpenFiles open, TimeProvider ti
 
     private async ValueTask<NtStatus> AcquireAsync(ShareClaim claim, string path, CancellationToken cancellationToken)
     {
-        var error = _shares is null ? FsError.None : await _shares.AcquireAsync(claim, cancellationToken);
+        var error = _shares is null
+            ? FsError.None
+            : await _shares.AcquireAfterClosesAsync(claim, _time, cancellationToken);
         return error == FsError.WouldBlock ? NtStatus.SharingViolation : Reported(StatusMap.Of(error), path);
     }
 
@@ -275,12 +276,7 @@ internal sealed class ShareClaims(FileSystem fs, OpenFiles open, TimeProvider ti
         var holder = _shares!.FindHolder(ShareKeyOf(file));
         if ((holder.Rid != 0 && !holder.Bits.HasFlag(ShareBits.Writes)) || !IsReportDue(file.Ino, holder.Rid))
             return;
-        string node = holder.Rid == 0
-            ? "another node"
-            : string.Create(CultureInfo.InvariantCulture, $"mount {holder.Rid:x16}");
-        if (holder.Address != 0)
-            node += $" at {QuorumSlot.TextOf(holder.Address)}";
-        _events.WriterRefused(file.Path, pattern, node);
+        _events.WriterRefused(file.Path, pattern, holder.Describe());
     }
 
     private bool IsReportDue(ulong ino, ulong rid)

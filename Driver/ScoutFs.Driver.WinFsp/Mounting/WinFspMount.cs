@@ -17,6 +17,7 @@ using ScoutFs.Driver.WinFsp.Primitives;
 using ScoutFs.Driver.WinFsp.Security;
 using ScoutFs.Driver.WinFsp.Settings;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 
@@ -233,6 +234,16 @@ public sealed class WinFspMount : IAsyncDisposable
         {
             throw new WinFspException(
                 $"Cannot read the volume's root directory ({FsErrorTable.TextOf(error)}). Check the volume.");
+        }
+
+        // From now until this node unmounts, Linux nodes check share modes.
+        var presence = new ShareClaim(ShareKey.WindowsNodes, ShareBits.Reads);
+        if (fs.Shares is { } shares
+            && (error = await shares.AcquireWhenFreeAsync(presence, time, cancellationToken)) != FsError.None)
+        {
+            throw new WinFspException(
+                $"Cannot announce this node to the Linux nodes ({FsErrorTable.TextOf(error)}). Run \"scoutfs status\" "
+                + "on the leader to find nodes that do not respond, and mount again.");
         }
 
         // A notification could miss a renamed file, and Windows would keep data that an archive agent has replaced.

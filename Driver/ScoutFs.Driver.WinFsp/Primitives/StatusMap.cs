@@ -42,6 +42,7 @@ internal static class StatusMap
         FsError.BufferTooSmall => NtStatus.BufferTooSmall,
         FsError.PastEnd => NtStatus.EndOfFile,
         FsError.UnknownRequest => NtStatus.InvalidDeviceRequest,
+        FsError.FileInUse => NtStatus.SharingViolation,
 
         >= FsError.AgentError => OfAgent(error - FsError.AgentError),
         _ => NtStatus.UnexpectedIoError,

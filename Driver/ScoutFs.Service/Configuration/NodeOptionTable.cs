@@ -236,6 +236,11 @@ internal static class NodeOptionTable
             (options, value) => options with { HasSharedMappings = value == 1 },
             options => options.IsCluster ? (options.HasSharedMappings ? 1UL : 0) : null,
             "1: allows shared mmap in cluster mode on Linux"),
+        NodeOption.Number(
+            "share_modes", 0, 1,
+            (options, value) => options with { HasShareModes = value == 1 },
+            options => options.IsCluster && OperatingSystem.IsLinux() ? (options.HasShareModes ? 1UL : 0) : null,
+            "1: a Linux cluster node protects files that other nodes run or have open on Windows"),
         new(
             "file_locks", "auto, cluster or local",
             (options, text) => text is "auto" or "cluster" or "local"

@@ -46,6 +46,9 @@ internal sealed record NodeOptions
     /// <summary>Allows shared mmap in cluster mode.</summary>
     public bool HasSharedMappings { get; init; } = true;
 
+    /// <summary>Whether a Linux cluster node protects files that other nodes run or have open on Windows.</summary>
+    public bool HasShareModes { get; init; } = true;
+
     /// <summary>In cluster mode, lets Linux cache dentries, listings and pages under cluster locks.</summary>
     public bool CachesUnderLocks { get; init; } = true;
 

@@ -70,6 +70,7 @@ internal sealed class FuseFrontEnd : IFrontEnd
             UsesIoUring = plan.Options.UsesIoUring,
             IsShared = plan.Options.IsCluster,
             HasSharedMappings = plan.Options.HasSharedMappings,
+            HasShareModes = plan.Options.HasShareModes,
             CachesUnderLocks = plan.Options.CachesUnderLocks,
             IsBlockMount = plan.Options.IsBlockMount,
             MaxProtocolMinor = plan.Options.MaxFuseMinor,

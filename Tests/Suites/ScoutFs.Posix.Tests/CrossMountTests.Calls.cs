@@ -1,4 +1,5 @@
 using System;
+using System.ComponentModel;
 using System.Diagnostics;
 using System.IO;
 using System.Linq;
@@ -307,12 +308,12 @@ public sealed partial class CrossMountTests
         });
 
     [Test]
-    public void Limit_InotifyDirectoryLocksAndTextBusy_ApplyToOneNode() => OnTwo((here, there) =>
+    public void Limit_InotifyAndDirectoryLocks_ApplyToOneNode() => OnTwo((here, there) =>
     {
         const int Created = 0x100, ExclusiveNow = 2 | 4;
         using OpenFile watches = OpenFile.Own(Result.Of(Libc.InotifyInit1(O_NONBLOCK.ForKernel())).Ok());
         Result.Of(Libc.InotifyAddWatch(watches.Number, here.PathOf("."), Created)).Ok();
-        there.Write("sleep", File.ReadAllBytes("/bin/sleep"), 755);
+        there.Write("remote");
         watches.Read(new byte[Page]).Is(EAGAIN);
         here.Write("local");
         watches.Read(new byte[Page]).Ok();
@@ -320,12 +321,57 @@ public sealed partial class CrossMountTests
         using OpenFile first = here.Open("."), second = there.Open(".");
         first.Flock(ExclusiveNow).Ok();
         second.Flock(ExclusiveNow).Ok();
+    });
 
-        using Process running = Process.Start(here.FullPathOf("sleep"), "60");
-        Errno[] errors = [here.TryOpen("sleep", O_WRONLY).Error, there.TryOpen("sleep", O_WRONLY).Error];
-        running.Kill();
-        running.WaitForExit();
-        Assert.That(errors, Is.EqualTo(new[] { ETXTBSY, OK }));
+    [Test]
+    public void Program_ThatRunsOnAnotherNode_CannotBeChanged() => OnTwo((here, there) =>
+    {
+        byte[] program = File.ReadAllBytes("/bin/sleep");
+        there.Write("running", program, 755);
+        there.Write("next", program, 755);
+        using Process running = Process.Start(here.FullPathOf("running"), "60");
+        try
+        {
+            here.TryOpen("running", O_WRONLY).Is(ETXTBSY);
+            there.TryOpen("running", O_WRONLY | O_TRUNC).Is(ETXTBSY);
+            there.Truncate("running", 1).Is(ETXTBSY);
+
+            // An archive agent opens a file for writing to stage it.
+            using OpenFile file = there.Open("running", O_RDWR);
+            file.WriteAt(0, "text").Is(ETXTBSY);
+            file.Fallocate(Allocation.PunchHole, 0, Page).Is(ETXTBSY);
+            Assert.That(there.ReadBytes("running"), Is.EqualTo(program));
+            there.Rename("next", "running").Ok();
+        }
+        finally
+        {
+            running.Kill();
+            running.WaitForExit();
+        }
+    });
+
+    [Test]
+    public void Program_ThatAnotherNodeWrites_DoesNotStart([Values] bool isNew) => OnTwo((here, there) =>
+    {
+        if (!isNew)
+            here.Write("true", "", 755);
+        using OpenFile writer = there.Open("true", O_WRONLY | O_CREAT | O_TRUNC, 755);
+        var failure = Assert.Throws<Win32Exception>(() => Process.Start(here.FullPathOf("true")));
+        Assert.That((Errno)failure!.NativeErrorCode, Is.EqualTo(ETXTBSY));
+    });
+
+    // The daemon learns of a close or an exit only after the call has returned.
+    [Test]
+    public void Program_WrittenAndRunByTurns_IsNeverBusy() => OnTwo((here, there) =>
+    {
+        byte[] program = File.ReadAllBytes("/bin/true");
+        for (int round = 0; round < TestSize.Of(10, 200); round++)
+        {
+            there.Write("true", program, 755);
+            using Process running = Process.Start(here.FullPathOf("true"));
+            running.WaitForExit();
+            Assert.That(running.ExitCode, Is.Zero);
+        }
     });
 
     private static unsafe long Splice(OpenFile file, long offset, OpenFile pipeIn, OpenFile pipeOut)

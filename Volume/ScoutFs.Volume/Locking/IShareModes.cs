@@ -1,6 +1,7 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Locking;
@@ -49,6 +50,9 @@ public readonly record struct ShareKey(ulong Ino, uint Stream = 0)
 
     /// <summary>Whether a Windows node may hold modified pages of a file.</summary>
     public const uint DirtyPages = 6;
+
+    /// <summary>Whether the cluster has Windows nodes, each of which claims to read this key.</summary>
+    public static ShareKey WindowsNodes => new(FormatConstants.RootIno, 8);
 }
 
 /// <summary>A claim of access and deny bits on one file.</summary>
@@ -60,7 +64,12 @@ public readonly record struct ShareClaim(ShareKey Key, ShareBits Bits);
 /// <param name="Rid">The mount; 0 if the leader did not name it.</param>
 /// <param name="Address">Its IPv4 address; 0: unknown.</param>
 /// <param name="Bits">The bits that it uses; none if the leader did not name it.</param>
-public readonly record struct ShareHolder(ulong Rid, uint Address, ShareBits Bits);
+public readonly record struct ShareHolder(ulong Rid, uint Address, ShareBits Bits)
+{
+    /// <summary>Names the mount, for messages.</summary>
+    public string Describe() => (Rid == 0 ? "another node" : $"mount {Rid:x16}")
+        + (Address == 0 ? "" : $" at {QuorumSlot.TextOf(Address)}");
+}
 
 /// <summary>Enforces Windows share modes across mounts. Implemented by the Cluster layer.</summary>
 /// <remarks>Claims from the same mount never conflict here, because the local OS checks them. If the leader does not

@@ -124,6 +124,9 @@ public enum FsError : ushort
     /// <summary>The request code is not recognized.</summary>
     UnknownRequest,
 
+    /// <summary>Another node runs the file, or has it open with a share mode that excludes the operation.</summary>
+    FileInUse,
+
     /// <summary>An archive agent failed the wait for offline data. Values from this one up encode the agent's error
     /// number as an offset, which front ends pass on.</summary>
     AgentError = 0x8000,

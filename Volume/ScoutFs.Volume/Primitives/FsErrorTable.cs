@@ -65,6 +65,7 @@ public static class FsErrorTable
             [FsError.BadHandle] = (FsErrorClass.Request, "the file is not open for this operation"),
             [FsError.OtherVolume] = (FsErrorClass.Request, "the files are on different volumes"),
             [FsError.UnknownRequest] = (FsErrorClass.Request, "unknown request"),
+            [FsError.FileInUse] = (FsErrorClass.Request, "the file is in use on another node"),
             [FsError.AgentError] = (FsErrorClass.Environment, "the archive agent could not recall the file"),
         }.ToFrozenDictionary();
 

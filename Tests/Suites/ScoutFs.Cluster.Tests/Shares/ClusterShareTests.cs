@@ -31,6 +31,23 @@ internal sealed class ClusterShareTests
     });
 
     [Test]
+    public void AbsenceOfWindowsNodes_WhenTheLeaderDies_StaysKnownUntilOneMounts() => Run(1, async (_, nodes) =>
+    {
+        var absence = new ShareClaim(ShareKey.WindowsNodes, ShareBits.DeniesReading);
+        var (linux, windows) = (nodes[1].Node.Fs.Shares!, nodes[2].Node.Fs.Shares!);
+        Assert.That(await linux.AcquireAsync(absence, None), Is.EqualTo(FsError.None));
+        linux.Release(absence);
+        nodes[0].Kill();
+        Assert.That(await TakeAsync(nodes[1], 1), Is.EqualTo(FsError.None));
+        Assert.That(linux.TryAcquire(absence), Is.True, "without a request to the new leader");
+        linux.Release(absence);
+
+        var presence = absence with { Bits = ShareBits.Reads };
+        Assert.That(await windows.AcquireAsync(presence, None), Is.EqualTo(FsError.None));
+        Assert.That(linux.TryAcquire(absence), Is.False);
+    });
+
+    [Test]
     public void Claim_OfANodeThatIsGone_LastsUntilItIsFenced([Values] bool isForced) => Run(1, async (cluster, nodes) =>
     {
         Assert.That(await TakeAsync(nodes[1], 1), Is.EqualTo(FsError.None));

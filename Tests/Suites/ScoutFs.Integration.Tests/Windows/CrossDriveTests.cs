@@ -85,6 +85,8 @@ internal sealed partial class CrossDriveTests
             }
 
             await TakeTurnsWithLinuxAsync(drive, places);
+            ObeyShareModesOnLinux(drive, places[0]);
+            ImposeWritesOfLinux(drive, places[1]);
 
             // A program of Windows that watches hears of what Linux does.
             var root = Open(drive, @"X:\", Rights.AllRead, flags: OpenFlags.BackupSemantics);
