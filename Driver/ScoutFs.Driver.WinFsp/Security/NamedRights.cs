@@ -54,7 +54,10 @@ internal sealed class NamedRights
             named = named with { IsListed = (isOwner || isGroup) && named.User is not null && named.Group is not null };
             if (isOwner && ids.UserOf(entry.Sid) is { } uid)
                 named = named with { User = AclSubject.User(uid) };
-            if (isGroup && ids.GroupOf(entry.Sid) is { } gid)
+
+            // On Linux, the GID of a service account is an unrelated group: 20 is dialout.
+            bool isUnrelated = !named.IsDenial && ids.IdsOf(entry.Sid) is (null, null);
+            if (isGroup && !isUnrelated && ids.GroupOf(entry.Sid) is { } gid)
                 named = named with { Group = AclSubject.Group(gid) };
             rights._entries.Add(named);
         }

@@ -35,6 +35,15 @@ internal sealed class UnmappedIdTests : DriveFixture
     }
 
     [Test]
+    public async Task File_OfAServiceAccount_IsClosedToTheLinuxGroupWithItsIdAsync(
+        [Values("S-1-5-19", "S-1-5-20")] string service)
+    {
+        ulong ino = await StoreAsync($"O:{service}G:{service}D:P(A;;FA;;;{service})");
+        var (_, item) = await Fs.GetAttributesAsync(ino, None);
+        Assert.That(item.Mode & 0x3f, Is.Zero);
+    }
+
+    [Test]
     public async Task File_OfAdministratorsWithoutADescriptor_KeepsItsOwnerAsync()
     {
         await SetXattrAsync(await StoreAsync("O:BAG:SYD:(A;;FA;;;BA)"), "security.NTACL", null);
