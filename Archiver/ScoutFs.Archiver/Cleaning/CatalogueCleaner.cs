@@ -85,7 +85,7 @@ internal sealed class CatalogueCleaner(
 
         throw new StoreException(
             $"Other archivers keep cleaning {store.Name}, restoring from it, or changing its retention or rules. Try "
-            + "again when they have finished.");
+            + "again when they have finished, and when no folders are being moved into or out of those of rules.");
     }
 
     /// <summary>Records the time of a cleaning, expires the journal, restores the reserves of the stores, and moves

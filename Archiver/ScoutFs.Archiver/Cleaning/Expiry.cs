@@ -167,7 +167,9 @@ internal sealed class Expiry(IArchiveVolume volume, ArchiveView store, ulong fsi
             throw new StaleCleaningException();
         await _expired.SaveAsync(cancellationToken);
 
-        // Saving a large list takes long, and no later rule brings a removed record back.
+        // Saving a large list takes long, and no later rule or move brings a removed record back.
+        if (await Rules.HasFolderMovedAsync(cancellationToken))
+            throw new StaleCleaningException();
         await Executor.RequireAuthorityAsync(cancellationToken);
         await new HistoryCoverage(store, fsid).AdvanceAsync(_historyStart, cancellationToken);
         await removeRecords();

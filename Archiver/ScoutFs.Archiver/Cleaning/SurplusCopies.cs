@@ -34,6 +34,9 @@ internal sealed class SurplusCopies(
 
     // The containers, and the objects that other inodes use, which must stay.
     private readonly HashSet<string> _kept = new(StringComparer.Ordinal);
+
+    // The files whose current data is in an object or a container that has not been decided yet.
+    private readonly Dictionary<string, List<ulong>> _files = new(StringComparer.Ordinal);
     private List<string> _rules = [];
     private string? _obstacle;
     private bool _hasShared;
@@ -42,7 +45,7 @@ internal sealed class SurplusCopies(
     public async Task DropAsync(CancellationToken cancellationToken)
     {
         expiry.Result.Phase = $"Looking for surplus copies in {replica.Name}";
-        _rules = await ListRulesAsync(cancellationToken);
+        _rules = ListRules(await volume.GetPolicyAsync(isFresh: true, cancellationToken));
         _obstacle = await replica.CheckAsync(cancellationToken);
         if (_obstacle is null && await StoreMark.HasPlacementAsync(first, cancellationToken))
         {
@@ -63,6 +66,13 @@ internal sealed class SurplusCopies(
     }
 
     private static void Refuse(CatalogueGap gap) => throw CatalogueCleaner.Refusal(gap);
+
+    private static List<string> ListRules(VolumePolicy policy) =>
+    [
+        .. from rule in policy.Rules
+           where rule.PlacedIn is not null
+           select $"{VolumePolicy.ScopeOf(rule)} {Placement.TextOf(rule.PlacedIn!)}",
+    ];
 
     private static IEnumerable<CopyRecord> CopiesOf(IReadOnlyList<InodeRecord> records) =>
         records.Reverse().Select(record => record.Copy).OfType<CopyRecord>().DistinctBy(copy => copy.Key);
@@ -106,7 +116,9 @@ internal sealed class SurplusCopies(
             if (obstacle is not null)
                 (_obstacle, _) = (obstacle, _kept.Add(copy.Key));
             else if (!copy.IsMember)
-                await DeleteAsync(copy.Key, copy.Keys, (long)copy.Bytes, end);
+                await DeleteAsync(copy.Key, [copy.Key], copy.Keys, (long)copy.Bytes, end);
+            if (obstacle is not null || !copy.IsMember)
+                _ = _files.Remove(copy.Key);
         }
     }
 
@@ -121,27 +133,46 @@ internal sealed class SurplusCopies(
         var found = await volume.PeekEachAsync([ino], VolumeQueries.Noting((_, cause) => fault = cause.Message), end);
         if (found is not [var file] || (file.Inode.DataVersion != copy.Version && file.Tag?.Copy?.Key != copy.Key))
             return fault;
+        if (!_files.TryAdd(copy.Key, [ino]))
+            _files[copy.Key].Add(ino);
         var placements = await Placements.FindAsync(volume, found, end);
         return first.Set.Holding(placements.GetValueOrDefault(ino))
             .FirstOrDefault(store => !Placement.Includes(recorded, store.Label)) is { Label.Name: var name }
-            ? $"{await volume.NameAsync(ino, end)} now belongs in \"{name}\", which the archiver has not recorded yet. "
-                + "Repeat the command when \"scoutfs-archiver usage\" says that all changes are counted."
+            ? await DescribeNewPlaceAsync(ino, name, end)
             : null;
     }
 
-    private async Task<List<string>> ListRulesAsync(CancellationToken end) =>
-    [
-        .. from rule in (await volume.GetPolicyAsync(isFresh: true, end)).Rules
-           where rule.PlacedIn is not null
-           select $"{VolumePolicy.ScopeOf(rule)} {Placement.TextOf(rule.PlacedIn!)}",
-    ];
-
     // A copy is deleted long after its rules were applied: when it is verified, or all members of its container are.
-    private async Task<string?> FindRuleChangeAsync(CancellationToken end) =>
-        await volume.FindLostPlacementAsync(end) is { } name
-            ? $"The folder of the rule {name} does not exist. Set the rule again, or remove it."
-        : !_rules.SequenceEqual(await ListRulesAsync(end)) ? "A rule with --stores has changed. Repeat the command."
-        : null;
+    private async Task<string?> FindRuleChangeAsync(IEnumerable<string> origins, CancellationToken end)
+    {
+        var policy = await volume.GetPolicyAsync(isFresh: true, end);
+        if (await volume.FindLostPlacementAsync(policy, end) is { } name)
+            return $"The folder of the rule {name} does not exist. Set the rule again, or remove it.";
+        if (!_rules.SequenceEqual(ListRules(policy)))
+            return "A rule with --stores has changed. Repeat the command.";
+
+        // A file or a folder above it may have moved.
+        var names = (await volume.GetNamesAsync(end)).Shared;
+        var inos = origins.SelectMany(key => _files.GetValueOrDefault(key) ?? []).Distinct();
+        foreach (ulong[] batch in inos.Chunk(VolumeQueries.BatchInodes))
+        {
+            string? fault = null;
+            var files = await volume.PeekEachAsync(
+                batch, VolumeQueries.Noting((_, cause) => fault = cause.Message), end);
+            var above = await Ancestors.FindAsync(volume, files, end);
+            if (files.FirstOrDefault(
+                file => Placement.Includes(Placements.Of(policy, file, above, names), replica.Label)) is { } moved)
+                return await DescribeNewPlaceAsync(moved.Inode.Ino, replica.Label.Name, end);
+            if (fault is not null)
+                return fault;
+        }
+
+        return null;
+    }
+
+    private async Task<string> DescribeNewPlaceAsync(ulong ino, string store, CancellationToken end) =>
+        $"{await volume.NameAsync(ino, end)} now belongs in \"{store}\", which the archiver has not recorded yet. "
+        + "Repeat the command when \"scoutfs-archiver usage\" says that all changes are counted.";
 
     private async Task<string?> FindObstacleAsync(
         CopyCheck check, CopyRecord copy, Placement placement, CancellationToken end)
@@ -175,17 +206,18 @@ internal sealed class SurplusCopies(
                 var origins = !ContainerKey.IsMerged(key) ? [container]
                     : (await ContainerTransfer.FindIndexAsync(replica, key, end))?.Select(one => one.Origin!).ToList();
                 if (origins?.Exists(_kept.Contains) == false)
-                    await DeleteAsync(key, [key, ContainerKey.IndexOf(key)], bytes, end);
+                    await DeleteAsync(key, origins, [key, ContainerKey.IndexOf(key)], bytes, end);
                 else
                     _hasShared = true;
             }
         }
     }
 
-    private async Task DeleteAsync(string key, IReadOnlyList<string> objects, long bytes, CancellationToken end)
+    private async Task DeleteAsync(
+        string key, List<string> origins, IReadOnlyList<string> objects, long bytes, CancellationToken end)
     {
         var entry = new Deletion(Deletion.Drop, $"{key} in {replica.Label.Name}", objects, 0, bytes);
-        if (await FindRuleChangeAsync(end) is { } change)
+        if (await FindRuleChangeAsync(origins, end) is { } change)
         {
             _obstacle = change;
         }

@@ -76,7 +76,8 @@ internal static class CleanCommand
         ArchiverSession session, CatalogueCleaner cleaner, bool isDry, CancellationToken cancellationToken)
     {
         await session.RequireAccessAsync(cancellationToken);
-        if (cleaner.DropsSurplus && await session.Volume.FindLostPlacementAsync(cancellationToken) is { } rule)
+        if (cleaner.DropsSurplus && await session.Volume.FindLostPlacementAsync(
+            await session.Volume.GetPolicyAsync(isFresh: true, cancellationToken), cancellationToken) is { } rule)
         {
             throw new NodeException(
                 $"Nothing was cleaned. The folder of the rule {rule} does not exist, so its copies may look surplus. "

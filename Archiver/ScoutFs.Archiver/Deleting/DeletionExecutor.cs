@@ -205,6 +205,6 @@ internal sealed record Deletion(string Action, string Key, IReadOnlyList<string>
     public const string Delete = "delete", Repack = "repack", Merge = "merge", Drop = "drop";
 }
 
-/// <summary>A restore, a new retention or rule, or another cleaning has outdated what a cleaning has read. It starts
-/// again.</summary>
+/// <summary>A restore, a new retention or rule, a moved folder or another cleaning has outdated what a cleaning has
+/// read. It starts again.</summary>
 internal sealed class StaleCleaningException : Exception;

@@ -22,7 +22,9 @@ internal sealed class RecordedPaths(IArchiveVolume volume, ArchiveView store, ul
     // Neighbors are likely to be needed next.
     private const ulong InodesOfRead = 1024;
 
+    // The directories that paths have led through since the last check for moves, and those of them that existed.
     private readonly Dictionary<ulong, LinkRecord?> _links = [];
+    private readonly HashSet<ulong> _existing = [];
     private readonly Dictionary<ulong, LinkRecord[]> _recorded = [];
     private bool _hasMetDamage;
 
@@ -67,19 +69,39 @@ internal sealed class RecordedPaths(IArchiveVolume volume, ArchiveView store, ul
         return _hasMetDamage ? [.. paths, null] : paths;
     }
 
+    /// <summary>The old and the new path of each directory that has moved since it was read. Null stands for an unknown
+    /// one. Later calls read all directories again.</summary>
+    public async Task<List<(string? From, string? To)>> TakeMovesAsync(CancellationToken end)
+    {
+        List<(string? From, string? To)> moves = [];
+        var current = new RecordedPaths(volume, store, fsid);
+        foreach (ulong[] batch in _existing.Chunk(VolumeQueries.BatchInodes).ToList())
+        {
+            var found = (await volume.PeekEachAsync(batch, null, end)).ToDictionary(one => one.Inode.Ino);
+            foreach (ulong ino in batch)
+            {
+                var before = _links[ino]!;
+                var now = found.GetValueOrDefault(ino) is { Links: [var link, ..] }
+                    ? link
+                    : await current.FindLinkAsync(ino, end);
+                if ((now?.Directory, now?.Name) != (before.Directory, before.Name))
+                    moves.Add((await FindAsync(before, end), now is null ? null : await current.FindAsync(now, end)));
+            }
+        }
+
+        _links.Clear();
+        _existing.Clear();
+        return moves;
+    }
+
     private async Task<LinkRecord?> FindLinkAsync(ulong directory, CancellationToken end)
     {
         if (_links.TryGetValue(directory, out var known))
             return known;
-        if (_links.Count + _recorded.Count > MaxCached)
-        {
-            _links.Clear();
-            _recorded.Clear();
-        }
-
-        if (await volume.PeekEachAsync([directory], (_, _) => Task.CompletedTask, end) is [{ Links: [var link, ..] }])
-            return _links[directory] = link;
-        return _links[directory] = (await ListRecordedAsync(directory, end)).LastOrDefault();
+        if (await volume.PeekEachAsync([directory], null, end) is not [{ Links: [var link, ..] }])
+            return _links[directory] = (await ListRecordedAsync(directory, end)).LastOrDefault();
+        _ = _existing.Add(directory);
+        return _links[directory] = link;
     }
 
     // The oldest first.
@@ -87,6 +109,8 @@ internal sealed class RecordedPaths(IArchiveVolume volume, ArchiveView store, ul
     {
         if (_recorded.TryGetValue(directory, out var known))
             return known;
+        if (_recorded.Count > MaxCached)
+            _recorded.Clear();
         _recorded[directory] = [];
         ulong first = directory - (directory % InodesOfRead);
         await using var catalogue = await CatalogueSnapshot.TakeAsync(

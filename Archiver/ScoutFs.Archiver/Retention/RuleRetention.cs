@@ -90,6 +90,24 @@ internal sealed class RuleRetention(
                 || ended.Exists(other => other.KeepDays < rule.KeepDays && names.StartsWith(other.Path, rule.Path)));
     }
 
+    /// <summary>Whether a folder has moved so that other rules may apply to the records that
+    /// <see cref="ExtendByPathAsync"/> has seen since the last call.</summary>
+    public async Task<bool> HasFolderMovedAsync(CancellationToken end)
+    {
+        bool hasMoved = false;
+        foreach (var (from, to) in await _paths.TakeMovesAsync(end))
+        {
+            var names = (await volume.GetNamesAsync(end)).Shared;
+            hasMoved |= from is null || to is null || _sets.SelectMany(set => set.Policy.Rules).Any(rule =>
+                DependsOnMove(rule.Path, from + "/", to + "/", names));
+        }
+
+        foreach (var (path, existed) in _hasFolder)
+            hasMoved |= existed && !await volume.HasFolderAsync(path, end);
+        _hasFolder.Clear();
+        return hasMoved;
+    }
+
     /// <summary>Prepares <see cref="LimitOf(InodeRecord)"/> for the records of an inode.</summary>
     public async ValueTask LoadAsync(IReadOnlyList<InodeRecord> records, CancellationToken cancellationToken)
     {
@@ -144,6 +162,11 @@ internal sealed class RuleRetention(
         await LoadAsync(days, end);
         return EarlierOf(limit, LimitOf(days));
     }
+
+    // The directory has entered or left a rule's folder, or either of its paths leads to that folder.
+    private static bool DependsOnMove(string folder, string from, string to, NameRules names) =>
+        names.StartsWith(from, folder) != names.StartsWith(to, folder)
+        || names.StartsWith(folder, from) || names.StartsWith(folder, to);
 
     private static RetentionLimit EarlierOf(RetentionLimit one, RetentionLimit other) =>
         new(Math.Min(one.Time, other.Time), Math.Min(one.Seq, other.Seq));

@@ -12,8 +12,9 @@ internal static class RuleFolders
 {
     /// <summary>The name of a rule that has lost its folder, so that its files may have the stores of another rule.
     /// </summary>
-    public static async Task<string?> FindLostPlacementAsync(this IArchiveVolume volume, CancellationToken end) =>
-        (await (await volume.GetPolicyAsync(isFresh: true, end)).Rules.ToAsyncEnumerable().FirstOrDefaultAsync(
+    public static async Task<string?> FindLostPlacementAsync(
+        this IArchiveVolume volume, VolumePolicy policy, CancellationToken end) =>
+        (await policy.Rules.ToAsyncEnumerable().FirstOrDefaultAsync(
             async (rule, token) => rule.PlacedIn is not null && !await volume.HasFolderAsync(rule.Path, token), end))
         ?.Name;
 

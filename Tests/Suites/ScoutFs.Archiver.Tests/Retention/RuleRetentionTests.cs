@@ -1,5 +1,6 @@
 using System;
 using System.Linq;
+using System.Text;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
@@ -12,7 +13,8 @@ using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Tests.Retention;
 
-/// <summary>Rules that change while a cleaning runs. The archive's own retention is 0.</summary>
+/// <summary>Rules that change, and folders that move, while a cleaning runs. The archive's own retention is 0.
+/// </summary>
 public sealed class RuleRetentionTests
 {
     private const ulong Fsid = SimulatedVolume.Fsid;
@@ -65,6 +67,65 @@ public sealed class RuleRetentionTests
         _site.Volume.AfterPolicy = () => ChangeAsync(change);
         await CleanAsync();
         Assert.That((await HasVersionAsync(copy), _attempts), Is.EqualTo((keepsMore, keepsMore ? 2 : 1)));
+    }
+
+    [Test]
+    public async Task Clean_WhenAFolderMoves_RestartsOnlyIfARuleIsAffected(
+        [Values] bool isIncremental, [Values("into", "onto", "out of short", "aside")] string move)
+    {
+        _site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        MakeFolder(20, "held");
+        MakeFolder(21, "short", parent: 20);
+        MakeFolder(22, "top", parent: move == "out of short" ? 21 : SimulatedVolume.RootIno);
+        MakeFolder(23, "inner", parent: 22);
+        _site.Volume.Rename(10, "file10", directory: 23);
+        await SetRuleAsync("hold", """{"path":"/held/","keep_days":3660}""");
+        await SetRuleAsync("short", """{"path":"/held/short/","keep_days":1}""");
+        var copy = await DeleteAsync();
+        _site.Interleave(1, PollAsync);
+        await CleanAsync(isIncremental);
+        Assert.That((await HasVersionAsync(copy), _attempts), Is.EqualTo(move == "aside" ? (false, 1) : (true, 2)));
+
+        Task PollAsync()
+        {
+            if (_result.ExpiredCount == 0)
+            {
+                _site.Interleave(1, PollAsync);
+            }
+            else if (move == "onto")
+            {
+                _site.Volume.Rename(20, "old");
+                _site.Volume.Rename(22, "held");
+            }
+            else
+            {
+                _site.Volume.Rename(22, "moved", move == "aside" ? SimulatedVolume.RootIno : 20);
+            }
+
+            return Task.CompletedTask;
+        }
+    }
+
+    [Test]
+    public async Task Clean_WhenARuleLosesItsFolder_KeepsWhatWasInIt([Values] bool isIncremental)
+    {
+        _site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        MakeFolder(20, "held");
+        _site.Volume.Rename(12, "file12", directory: 20);
+        await RunAsync("run --once");
+        var copy = await _site.CopyOfAsync(12);
+        _ = await DeleteAsync();
+        await SetRuleAsync("hold", """{"path":"/held/","keep_days":3660}""");
+
+        // The cleaning has found the folder for the first file, and has not read the path of the last one.
+        _site.Volume.WithinDescription = ino =>
+        {
+            if (ino == 20 && _result.ExpiredCount > 0)
+                _site.Volume.Rename(20, "renamed");
+            return Task.CompletedTask;
+        };
+        await CleanAsync(isIncremental);
+        Assert.That(await HasVersionAsync(copy));
     }
 
     [Test]
@@ -137,12 +198,59 @@ public sealed class RuleRetentionTests
         Assert.That(_result.Notices, Has.Some.Contains("rule all does not exist"));
     }
 
+    [Test]
+    public async Task DropSurplus_WhenAFolderMoves_StopsOnlyForItsStores(
+        [Values] bool hasContainers, [Values] bool isWider)
+    {
+        _site = await SimulatedSite.BeginAsync("ab", hasContainers);
+        MakeFolder(20, "both");
+        MakeFolder(21, "top");
+        _site.Volume.Rename(12, "file12", directory: 21);
+        await SetRuleAsync("all", """{"path":"/both/","placed_in":[]}""");
+        await RunAsync("policy set one --stores a", "run --once", "run --once");
+        string key = (await _site.CopyOfAsync(12)).Key;
+
+        // The folder moves just after the cleaning has read the path of its file.
+        _site.Volume.WithinDescription = ino =>
+        {
+            if (ino == 21 && _result.Phase?.Contains("surplus", StringComparison.Ordinal) == true)
+            {
+                _site.Volume.AfterDescription =
+                    () => _site.Volume.Rename(21, "moved", isWider ? 20 : SimulatedVolume.RootIno);
+            }
+
+            return Task.CompletedTask;
+        };
+        await CleanAsync(dropsSurplus: true);
+        Assert.That((_site.Disks['b'].Objects.ContainsKey(key), _result.KeepsSurplus), Is.EqualTo((isWider, isWider)));
+    }
+
+    private void MakeFolder(ulong ino, string name, ulong parent = SimulatedVolume.RootIno)
+    {
+        _site.Volume.Write(ino, name, []);
+        _site.Volume.SetMode(ino, 0x41ed);
+        _site.Volume.Rename(ino, name, parent);
+    }
+
+    // The command sets a rule for the whole volume first, to raise the archive's format.
+    private async Task SetRuleAsync(string name, string json)
+    {
+        await ChangeAsync($"set {name} --stores all");
+        await _site.Volume.SetXattrAsync(
+            SimulatedVolume.RootIno, VolumePolicy.XattrOf(name), Encoding.UTF8.GetBytes(json), default);
+    }
+
     // Returns the copy of a file that was deleted five days ago.
     private async Task<CopyRecord> DeleteFilesAsync(string rules, bool hasContainers = false)
     {
         _site = await SimulatedSite.BeginAsync("a", hasContainers);
         foreach (string rule in rules.Split(';', StringSplitOptions.RemoveEmptyEntries))
             await ChangeAsync(rule);
+        return await DeleteAsync();
+    }
+
+    private async Task<CopyRecord> DeleteAsync()
+    {
         await RunAsync("run --once");
         var copy = await _site.CopyOfAsync(10);
         for (ulong ino = 10; ino < 13; ino++)
