@@ -4,7 +4,7 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Primitives;
+using ScoutFs.Platform.Hosts;
 
 namespace ScoutFs.Archiver.Stores;
 

@@ -47,17 +47,18 @@ internal sealed class CacheRecovery(TapePool pool)
             await RequireLostAsync(end);
         id ??= await Cache.Medium.ReadTextAsync(TapeKeys.Recovering, end);
 
-        (TapeLabel? label, bool isWorm, bool isSkipped) = (null, false, false);
-        bool isRefused = false;
+        (TapeLabel? label, bool isWorm, TapeContent? refusedContent) = (null, false, null);
         var refusal = await Attempt.CatchAsync(
             () => pool.Library.UseAsync(barcode, "identifying", IdentifyAsync, end),
-            failure => isRefused && failure is TapeException);
+            failure => refusedContent is not null && failure is TapeException);
         if (refusal is not null)
         {
             // The pool stops counting the copies of a cartridge that has lost its label.
             if (!isRecovering && await Cache.FindCartridgeAsync(barcode, end) is { IsTrusted: true })
                 await pool.UseAsync(barcode, "identifying", (_, _) => Task.CompletedTask, end);
-            return isSkipped ? refusal.Message : throw refusal;
+            return isNamed || refusedContent is TapeContent.Unreadable or TapeContent.Encrypted
+                ? throw refusal
+                : refusal.Message;
         }
 
         if (label!.Barcode != barcode)
@@ -90,8 +91,7 @@ internal sealed class CacheRecovery(TapePool pool)
                 : $"It belongs to another store: \"{label.StoreName}\", with the ID {label.Store}.";
             if (isRecovering && label?.StoreName == pool.Name)
                 throw TapePool.Refusal($"{text} To recover that one, empty the cache, and scan this cartridge first.");
-            isRefused = true;
-            isSkipped = !isNamed && tape.Content is not (TapeContent.Unreadable or TapeContent.Encrypted);
+            refusedContent = tape.Content;
             throw TapePool.Refusal(text);
         }
     }

@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text.Json.Serialization;
-using ScoutFs.Archiver.Primitives;
+using ScoutFs.Platform.Hosts;
 using ScoutFs.Tape.Format;
 
 namespace ScoutFs.Archiver.TapeStores;

@@ -8,6 +8,7 @@ using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Platform.Hosts;
 
 namespace ScoutFs.Archiver.Health;
 

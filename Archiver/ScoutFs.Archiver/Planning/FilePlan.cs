@@ -1,9 +1,9 @@
 using System;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
-using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Platform.Hosts;
 
 namespace ScoutFs.Archiver.Planning;
 

@@ -14,6 +14,7 @@ using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Platform.Hosts;
 
 namespace ScoutFs.Archiver.Releasing;
 
@@ -95,7 +96,7 @@ internal sealed class SpaceReleaser(
         _ = _recent.BeginPass(percent >= UrgentPercent);
         if (_lackingCopies.BeginPass(percent >= UrgentPercent))
             _obstacles = 0;
-        var (count, isEnough) = await ReleaseAsync(space, _settings, shards, isFuture: false, cancellationToken);
+        var (count, isEnough) = await ReleaseAsync(space, _settings, shards, OldUses(_settings), cancellationToken);
         bool hasMinAge = _settings.MinAge > TimeSpan.Zero
             || _settings.Policies.Any(policy => policy.MinAge > TimeSpan.Zero);
         bool isEmergency = _settings.EmergencyPercent > 0 && percent >= _settings.EmergencyPercent;
@@ -105,12 +106,12 @@ internal sealed class SpaceReleaser(
             report.Warn(
                 $"The volume is {_settings.EmergencyPercent} % full or more (release.emergencyPercent): recently used "
                 + "files are released, too.");
-            (count, isEnough) = await ReleaseAsync(space, urgent, shards, isFuture: false, cancellationToken);
+            (count, isEnough) = await ReleaseAsync(space, urgent, shards, OldUses(urgent), cancellationToken);
         }
 
         // Files that were used while a clock was ahead go last: their age is unknown.
         if (count == 0 && !isEnough && (isEmergency || space.FreeBlocks < _minFreeBlocks))
-            (count, isEnough) = await ReleaseAsync(space, urgent, shards, isFuture: true, cancellationToken);
+            (count, isEnough) = await ReleaseAsync(space, urgent, shards, FutureUses(), cancellationToken);
 
         // While calls wait, SpaceRelief says so when no further copy can help.
         if (count == 0 && !isEnough && _settings.StopPercent > 0 && _minFreeBlocks == 0)
@@ -188,8 +189,8 @@ internal sealed class SpaceReleaser(
     }
 
     /// <summary>Files that would be released first, in their order. Nothing is changed.</summary>
-    public IAsyncEnumerable<IndexedFile> ListCandidatesAsync(CancellationToken cancellationToken) =>
-        ReorderAsync(ListIndexedAsync(_settings, isFuture: false, cancellationToken), isDry: true, cancellationToken);
+    public IAsyncEnumerable<IndexedFile> ListCandidatesAsync(CancellationToken cancellationToken) => ReorderAsync(
+        ListIndexedAsync(_settings, OldUses(_settings), cancellationToken), isDry: true, cancellationToken);
 
     // In the order of their copies.
     private static IEnumerable<IndexedFile> IndexEntriesOf(IEnumerable<InodeDescription> files) => files
@@ -203,7 +204,7 @@ internal sealed class SpaceReleaser(
     {
         if (!(await volume.GetPolicyAsync(isFresh: false, end)).HasTimedRules)
             yield break;
-        var due = volume.ListIndexAsync(DerivedNames.DueClass, (ulong)time.GetUtcNow().ToUnixTimeSeconds(), end);
+        var due = volume.ListIndexAsync(DerivedNames.DueClass, (0, (ulong)time.GetUtcNow().ToUnixTimeSeconds()), end);
         await foreach (ulong[] inos in due.Select(file => file.Ino).Where(isWanted).Chunk(FilesOfCall * ParallelCount))
         {
             var files = await volume.PeekEachAsync([.. inos.Distinct()], null, end);
@@ -246,14 +247,12 @@ internal sealed class SpaceReleaser(
         VolumeSpace space,
         ReleaseSettings settings,
         IReadOnlySet<int> shards,
-        bool isFuture,
+        (ulong First, ulong Last) used,
         CancellationToken cancellationToken)
     {
         var check = await CopyCheck.BeginAsync(contents, null, cancellationToken);
         bool isEmergency = !ReferenceEquals(settings, _settings);
-        ulong latest = (ulong)ClockSkew.LatestAt(time.GetUtcNow()).ToUnixTimeSeconds();
-        var own = ListIndexedAsync(settings, isFuture, cancellationToken)
-            .Where(file => !isFuture || file.Used > latest)
+        var own = ListIndexedAsync(settings, used, cancellationToken)
             .Where(file => shards.Contains(ShardAssignment.ShardOf(file.Ino)) && !_kept.Contains(file.Ino)
                 && !_lackingCopies.Contains(file.Ino) && (isEmergency || !_recent.Contains(file.Ino)));
         await using var candidates = ReorderAsync(own, isDry: false, cancellationToken)
@@ -394,20 +393,26 @@ internal sealed class SpaceReleaser(
     private async Task WarnAsync(ulong ino, Exception exception, CancellationToken cancellationToken) =>
         report.Warn($"{await volume.NameAsync(ino, cancellationToken)} cannot be released: {exception.Message}");
 
+    // The last uses of files that are old enough for some policy.
+    private (ulong First, ulong Last) OldUses(ReleaseSettings settings) =>
+        (0, (ulong)Math.Max(0, (time.GetUtcNow() - settings.Loosest().MinAge).ToUnixTimeSeconds()));
+
+    // The last uses that a wrong clock has recorded.
+    private (ulong First, ulong Last) FutureUses() =>
+        ((ulong)ClockSkew.LatestAt(time.GetUtcNow()).ToUnixTimeSeconds() + 1, ReleaseIndex.Never - 1);
+
     private async IAsyncEnumerable<IndexedFile> ListIndexedAsync(
-        ReleaseSettings settings, bool isFuture, [EnumeratorCancellation] CancellationToken cancellationToken)
+        ReleaseSettings settings,
+        (ulong First, ulong Last) used,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var loosest = settings.Loosest();
-        ulong lastUsed = isFuture
-            ? ReleaseIndex.Never - 1
-            : (ulong)Math.Max(0, (time.GetUtcNow() - loosest.MinAge).ToUnixTimeSeconds());
-        int firstClass = ReleaseIndex.ClassOf(loosest.MinSize);
+        int firstClass = ReleaseIndex.ClassOf(settings.Loosest().MinSize);
         var classes = Enumerable.Range(firstClass, ReleaseIndex.LastClass - firstClass + 1);
         if (_settings.IsLargestFirst)
         {
             foreach (int sizeClass in classes.Reverse())
             {
-                await foreach (var file in volume.ListIndexAsync(sizeClass, lastUsed, cancellationToken))
+                await foreach (var file in volume.ListIndexAsync(sizeClass, used, cancellationToken))
                     yield return file;
             }
 
@@ -420,7 +425,7 @@ internal sealed class SpaceReleaser(
         {
             foreach (int sizeClass in classes)
             {
-                open.Add(volume.ListIndexAsync(sizeClass, lastUsed, cancellationToken)
+                open.Add(volume.ListIndexAsync(sizeClass, used, cancellationToken)
                     .GetAsyncEnumerator(cancellationToken));
                 await AdvanceAsync(open[^1]);
             }

@@ -321,8 +321,8 @@ internal sealed class ClientVolume : IArchiveVolume
 
     /// <inheritdoc/>
     public IAsyncEnumerable<IndexedFile> ListIndexAsync(
-        int sizeClass, ulong lastUsed, CancellationToken cancellationToken) =>
-        ListIndexAsync((byte)sizeClass, 0, lastUsed, cancellationToken);
+        int sizeClass, (ulong First, ulong Last) used, CancellationToken cancellationToken) =>
+        ListIndexAsync((byte)sizeClass, used.First, used.Last, cancellationToken);
 
     /// <inheritdoc/>
     public IAsyncEnumerable<ulong> ListExcludedAsync(CancellationToken cancellationToken) =>

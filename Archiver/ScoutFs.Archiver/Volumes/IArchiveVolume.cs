@@ -124,8 +124,10 @@ internal interface IArchiveVolume : IDisposable
     /// <summary>Removes an extended attribute, such as that of the release index, if it exists.</summary>
     Task RemoveXattrAsync(ulong ino, string attribute, CancellationToken cancellationToken);
 
-    /// <summary>Lists the files of one size class in the release index, least recently used first.</summary>
-    IAsyncEnumerable<IndexedFile> ListIndexAsync(int sizeClass, ulong lastUsed, CancellationToken cancellationToken);
+    /// <summary>Lists the files of one size class in the release index whose last use is in a range, least recently
+    /// used first.</summary>
+    IAsyncEnumerable<IndexedFile> ListIndexAsync(
+        int sizeClass, (ulong First, ulong Last) used, CancellationToken cancellationToken);
 
     /// <summary>Files that have <see cref="ReleaseIndex.Excluded"/>.</summary>
     IAsyncEnumerable<ulong> ListExcludedAsync(CancellationToken cancellationToken);

@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
 using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Hosts;
 using ScoutFs.Platform.Text;
 using ScoutFs.Service.Configuration;
 using ScoutFs.Volume.Blocks;
@@ -77,7 +78,7 @@ internal sealed class ScrubJob
 
     // The caller holds _lock. A start in the future, from a clock that was ahead, postpones no scrub.
     private long NextAtMs => _plan.Options.ScrubIntervalDays == 0 || IsUnfinished ? 0
-        : _status.StartedAtMs > NowMs + TimeSpan.MillisecondsPerHour ? NowMs
+        : _status.StartedAtMs > ClockSkew.LatestAt(_time.GetUtcNow()).ToUnixTimeMilliseconds() ? NowMs
         : _status.StartedAtMs + (_plan.Options.ScrubIntervalDays * TimeSpan.MillisecondsPerDay);
 
     private long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();

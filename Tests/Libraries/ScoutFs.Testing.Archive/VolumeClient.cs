@@ -163,16 +163,17 @@ internal abstract class VolumeClient(VolumeModel volume, int mount, string archi
         },
         end);
 
-    public IAsyncEnumerable<IndexedFile> ListIndexAsync(int sizeClass, ulong lastUsed, CancellationToken end) =>
+    public IAsyncEnumerable<IndexedFile> ListIndexAsync(
+        int sizeClass, (ulong First, ulong Last) used, CancellationToken end) =>
         StreamAsync(
             () => from inode in _volume.Searchable
                   from name in inode.Indexed.Concat(inode.Derived.Keys)
                   let words = name.Split('.')
                   where words[2] == "indx" && int.Parse(words[^2], CultureInfo.InvariantCulture) == sizeClass
-                  let used = ulong.Parse(words[^1], CultureInfo.InvariantCulture)
-                  where used <= lastUsed
-                  orderby used
-                  select new IndexedFile(sizeClass, used, inode.Ino),
+                  let time = ulong.Parse(words[^1], CultureInfo.InvariantCulture)
+                  where time >= used.First && time <= used.Last
+                  orderby time
+                  select new IndexedFile(sizeClass, time, inode.Ino),
             end);
 
     public IAsyncEnumerable<ulong> ListExcludedAsync(CancellationToken end) =>

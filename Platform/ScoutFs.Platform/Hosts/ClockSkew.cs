@@ -1,9 +1,9 @@
 using System;
 
-namespace ScoutFs.Archiver.Primitives;
+namespace ScoutFs.Platform.Hosts;
 
 /// <summary>Tells a stored time that a wrong clock has left from one that another node has just written.</summary>
-internal static class ClockSkew
+public static class ClockSkew
 {
     private static readonly TimeSpan Tolerance = TimeSpan.FromHours(1);
 
