@@ -2,6 +2,7 @@ using System;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Platform.Hosts;
 
 namespace ScoutFs.Archiver.Format;
 
@@ -42,6 +43,12 @@ internal sealed record FileTag
     /// <summary>When it was last known to be written, read or recalled, in seconds since 1970.</summary>
     public long Used { get; init; }
 
+    /// <summary>When an archiver found <see cref="Used"/> to be in the future, so that the use was earlier; 0: never.
+    /// </summary>
+    /// <remarks>It does not replace that time, because the clock of this archiver may have been the wrong one.
+    /// </remarks>
+    public long UsedBefore { get; init; }
+
     /// <summary>Only in a release note: how many 4 KiB blocks at the start of the file were not released.</summary>
     public ulong KeptBlocks { get; init; }
 
@@ -61,6 +68,13 @@ internal sealed record FileTag
             return null;
         }
     }
+
+    /// <summary>The tag after a later use, in seconds since 1970.</summary>
+    public FileTag WithUse(long used) => this with { Used = used, UsedBefore = 0 };
+
+    /// <summary>The use from which a timed rule counts, in seconds since 1970.</summary>
+    public long UsedAsOf(DateTimeOffset now) =>
+        UsedBefore != 0 && Used > ClockSkew.LatestAt(now).ToUnixTimeSeconds() ? UsedBefore : Used;
 
     /// <summary>The value of the attribute.</summary>
     public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(

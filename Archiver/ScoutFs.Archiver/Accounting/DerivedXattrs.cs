@@ -199,7 +199,7 @@ internal sealed class DerivedXattrs
         // A recalled file gets its new time of use together with its place in the release index.
         if (_policy.HasTimedRules && !state.LacksCopy() && file is { HasReleasableData: true, IsIndexed: true }
             && file.Tag is { } tag && _relevant.ForPaths(_above.PathsOf(file), inode, _names).ReleaseAfter is { } age)
-            wanted[DerivedNames.Due(tag.Used + (long)age.TotalSeconds)] = "";
+            wanted[DerivedNames.Due((tag.UsedBefore != 0 ? tag.UsedBefore : tag.Used) + (long)age.TotalSeconds)] = "";
         foreach (var (name, value) in file.Derived)
         {
             if (!wanted.TryGetValue(name, out string? right))

@@ -744,7 +744,7 @@ internal sealed class ChangeArchiver(
             // The file was recalled. Return it to the release index as just used.
             if (copy is null || !file.HasReleasableData || file.IsIndexed)
                 return (null, null);
-            var back = old with { Used = Math.Max(record.Time, old.Used + 1) };
+            var back = old.WithUse(Math.Max(record.Time, old.Used + 1));
             return (null, new TagChange(ino, back, ReleaseIndex.AttributeOf(back), null));
         }
 

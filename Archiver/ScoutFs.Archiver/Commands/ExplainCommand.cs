@@ -112,7 +112,8 @@ internal static class ExplainCommand
             ?? (loss is null ? null : "Its copy is missing.")
             ?? await LinuxReaders.WhyNotReleaseAsync(session.Volume, session.Settings.Release, cancellationToken);
         string when = policy.ReleaseAfter is { } age && tag is not null
-            ? $"from {ClockLog.TextOf(FilePlan.LastUse(inode, tag.Used, now - age) + (long)age.TotalSeconds)}"
+            ? "from "
+                + ClockLog.TextOf(FilePlan.LastUse(inode, tag.UsedAsOf(now), now - age) + (long)age.TotalSeconds)
             : $"when the volume is {session.Settings.Release.StartPercent} % full";
         add("release", held is null
             ? when + (policy.KeepFirst == 0 ? "" : $", except for its first {policy.KeepFirst} bytes")

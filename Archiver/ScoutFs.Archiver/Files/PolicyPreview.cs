@@ -55,7 +55,7 @@ internal sealed class PolicyPreview(
         if (settings.ReleaseAfter is not { } age)
             return "It would be copied, and released when the volume is full.";
         var now = time.GetUtcNow();
-        long used = FilePlan.LastUse(file.Inode, file.Tag?.Used ?? file.Inode.Mtime.Seconds, now);
+        long used = FilePlan.LastUse(file.Inode, file.Tag?.UsedAsOf(now) ?? file.Inode.Mtime.Seconds, now);
         return !file.HasReleasableData ? $"It would be released {age.TotalHours:0.#} hours after its next use."
             : used <= (now - age).ToUnixTimeSeconds() ? "It would be copied, and released now unless it is pinned."
             : $"It would be copied, and released {age.TotalHours:0.#} hours after its last use.";

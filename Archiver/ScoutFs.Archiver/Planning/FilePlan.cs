@@ -113,7 +113,7 @@ internal sealed record FilePlan(FileStep Step, string Reason)
             return settings.WhyKept;
         if (inode.OnlineBlocks <= settings.KeptBlocks)
             return inode.OfflineBlocks == 0 ? KeptFirstReason : "It is released already, apart from release.keepFirst.";
-        if (LastUse(inode, tag.Used, now) <= (now - settings.ReleaseAfter)?.ToUnixTimeSeconds())
+        if (LastUse(inode, tag.UsedAsOf(now), now) <= (now - settings.ReleaseAfter)?.ToUnixTimeSeconds())
             return null;
         if (settings.IsOnlyDue)
             return "No rule releases it yet.";

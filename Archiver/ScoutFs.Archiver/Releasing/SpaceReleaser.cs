@@ -42,6 +42,8 @@ internal sealed class SpaceReleaser(
     // A call frees nothing before all of its copies are read, so it takes no further file after 1 GiB.
     private const ulong BlocksOfCall = 1 << 18;
 
+    private static readonly TimeSpan DatingInterval = TimeSpan.FromHours(1);
+
     private readonly ReplicationBacklog _backlog = new(fsid);
     private readonly ReleaseSettings _settings = settings;
     private readonly ExcludedPaths _excluded = new(exclude);
@@ -55,6 +57,7 @@ internal sealed class SpaceReleaser(
     // Interlocked: flags of ReleaseObstacles.
     private int _obstacles;
     private ulong _minFreeBlocks;
+    private long? _datedAt;
 
     /// <summary>Whether a blocked operation needs the online data of a file.</summary>
     public Func<ulong, bool> IsHeld { get; init; } = _ => false;
@@ -129,6 +132,7 @@ internal sealed class SpaceReleaser(
     /// <returns>Files that were released.</returns>
     public async Task<int> ReleaseDueAsync(IReadOnlySet<int> shards, CancellationToken cancellationToken)
     {
+        await DateFutureUsesAsync(shards, cancellationToken);
         _ = _overdue.BeginPass(isUrgent: false);
         var due = ListDueAsync(
             ino => shards.Contains(ShardAssignment.ShardOf(ino)) && !_overdue.Contains(ino),
@@ -156,7 +160,7 @@ internal sealed class SpaceReleaser(
                 if (file is not { Tag: { Copy: not null } tag, HasNewVersion: false, IsIndexed: false }
                     || !file.HasReleasableData)
                     continue;
-                var used = tag with { Used = Math.Max(time.GetUtcNow().ToUnixTimeSeconds(), tag.Used + 1) };
+                var used = tag.WithUse(Math.Max(time.GetUtcNow().ToUnixTimeSeconds(), tag.Used + 1));
                 changes.Add(new TagChange(file.Inode.Ino, used, ReleaseIndex.AttributeOf(used), null));
             }
 
@@ -198,6 +202,34 @@ internal sealed class SpaceReleaser(
         .OrderBy(file => file.Tag!.Copy!.Key, StringComparer.Ordinal).ThenBy(file => file.Tag!.Copy!.Offset)
         .Select(file => new IndexedFile(
             ReleaseIndex.ClassOf(file.Tag!.Copy!.Size), (ulong)Math.Max(file.Tag.Used, 0), file.Inode.Ino));
+
+    // A use in the future has happened by now, so timed rules count from now. The change feed updates the due index.
+    private async Task DateFutureUsesAsync(IReadOnlySet<int> shards, CancellationToken end)
+    {
+        if ((_datedAt is { } at && time.GetElapsedTime(at) < DatingInterval)
+            || !(await volume.GetPolicyAsync(isFresh: false, end)).HasTimedRules)
+            return;
+        var future = FutureUses();
+        var inos = ListIndexedAsync(_settings with { MinSize = 0 }, future, end).Select(file => file.Ino)
+            .Where(ino => shards.Contains(ShardAssignment.ShardOf(ino)));
+        await foreach (ulong[] batch in inos.Chunk(FilesOfCall).WithCancellation(end))
+        {
+            if (WantedBlocks() > 0)
+                return;
+            List<TagChange> changes =
+            [
+                .. from file in await volume.PeekEachAsync([.. batch.Distinct()], null, end)
+                   where file is { HasNewVersion: false, Tag: { Copy: not null, UsedBefore: 0 } tag }
+                       && tag.Used >= (long)future.First
+                   let dated = file.Tag! with { UsedBefore = time.GetUtcNow().ToUnixTimeSeconds() }
+                   select new TagChange(file.Inode.Ino, dated, null, null),
+            ];
+            if (changes.Count > 0)
+                _ = await volume.SetTagsAsync(changes, end);
+        }
+
+        _datedAt = time.GetTimestamp();
+    }
 
     private async IAsyncEnumerable<List<IndexedFile>> ListDueAsync(
         Func<ulong, bool> isWanted, bool isDry, [EnumeratorCancellation] CancellationToken end)
@@ -374,7 +406,7 @@ internal sealed class SpaceReleaser(
         if (found.Tag is not { Copy: { } copy } tag || copy.Version != found.Inode.DataVersion
             || ReleaseIndex.AttributeOf(tag) != attribute)
             return null;
-        var moved = tag with { Used = FilePlan.LastUse(found.Inode, tag.Used, time.GetUtcNow()) };
+        var moved = tag.WithUse(FilePlan.LastUse(found.Inode, tag.Used, time.GetUtcNow()));
         return moved.Used > (long)file.Used
             ? new TagChange(file.Ino, moved, ReleaseIndex.AttributeOf(moved), attribute)
             : null;

@@ -84,6 +84,39 @@ internal sealed class SpaceReleaserTests
         return string.Join(' ', volume.Inodes.Where(ino => ino != 13 && volume.Read(ino) is null).Order());
     }
 
+    [Test]
+    public async Task TimedRule_AfterAClockWasAhead_CountsFromTheCorrectionOrALaterRecall()
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        Assert.That(await site.CommandAsync("policy set timed --release 1d"), Is.Zero);
+        var corrected = site.Time.GetUtcNow().AddDays(1);
+        site.Time.Advance(TimeSpan.FromDays(365));
+        site.Volume.Write(20, "new", [1], mtime: site.Time.GetUtcNow().ToUnixTimeSeconds());
+        Assert.That(await IsReleasedAtAsync(site, site.Time.GetUtcNow()), Is.False);
+
+        foreach (var start in new[] { corrected, corrected.AddDays(5) })
+        {
+            Assert.That(await IsReleasedAtAsync(site, start), Is.False);
+            Assert.That(await IsReleasedAtAsync(site, start.AddHours(20)), Is.False);
+            Assert.That(await IsReleasedAtAsync(site, start.AddHours(30)), Is.True);
+            _ = await site.RecallAsync(20);
+        }
+    }
+
+    [Test]
+    public async Task TimedRule_AfterAClockWasBehind_CountsFromTheLastUse()
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        Assert.That(await site.CommandAsync("policy set timed --release 1d"), Is.Zero);
+        var used = site.Time.GetUtcNow();
+        site.Volume.Write(20, "new", [1], mtime: used.ToUnixTimeSeconds());
+        Assert.That(await IsReleasedAtAsync(site, used), Is.False);
+
+        Assert.That(await IsReleasedAtAsync(site, used.AddYears(-1)), Is.False);
+        Assert.That(await IsReleasedAtAsync(site, used.AddHours(20)), Is.False);
+        Assert.That(await IsReleasedAtAsync(site, used.AddHours(30)), Is.True);
+    }
+
     [TestCase(50, 10, 1)]
     [TestCase(50, 10, 3)]
     [TestCase(700, 1, 1)]
@@ -131,6 +164,15 @@ internal sealed class SpaceReleaserTests
         Assert.That(await releaser.ReleaseAsync(SimulatedArchive.AllShares, none), Is.EqualTo(1));
         archive.Time.Advance(TimeSpan.FromSeconds(10));
         Assert.That(await releaser.ReleaseAsync(SimulatedArchive.AllShares, none), Is.EqualTo(1000));
+    }
+
+    // Sets the clock, and runs an archiver in each of the next two hours.
+    private static async Task<bool> IsReleasedAtAsync(SimulatedSite site, DateTimeOffset time)
+    {
+        site.Time = new FakeTimeProvider(time);
+        for (int run = 0; run < 2; run++)
+            Assert.That(await site.CommandAsync("run --once"), Is.Zero);
+        return site.Volume.Read(20) is null;
     }
 
     private static async Task<SimulatedArchive> MakeAsync()
