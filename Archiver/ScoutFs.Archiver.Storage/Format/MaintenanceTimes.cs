@@ -1,5 +1,7 @@
 using System;
+using System.Collections.Generic;
 using System.Globalization;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Stores;
@@ -48,16 +50,30 @@ internal sealed record MaintenanceTimes(
             await WriteAsync(store, fsid, "verified", time, cancellationToken);
     }
 
+    /// <summary>Records the times of the lost cartridges that a check has covered although they are later than it.
+    /// </summary>
+    public static Task NoteCheckedLossesAsync(
+        IObjectStore store, ulong fsid, IEnumerable<DateTimeOffset> lostAt, CancellationToken cancellationToken) =>
+        store.WriteDurablyAsync(
+            KeyOf(fsid, "checked-losses"), string.Concat(lostAt.Select(at => $"{at:u}\n")), cancellationToken);
+
+    /// <summary>Reads those. A damaged one counts as missing.</summary>
+    public static async Task<IReadOnlyList<DateTimeOffset>> ReadCheckedLossesAsync(
+        IObjectStore store, ulong fsid, CancellationToken cancellationToken) =>
+    [
+        .. (await store.ReadTextAsync(KeyOf(fsid, "checked-losses"), cancellationToken) ?? "")
+            .Split('\n').Select(Parse).OfType<DateTimeOffset>(),
+    ];
+
     /// <summary>The time without a cleaning. A time in the future, from a wrong clock, postpones none.</summary>
     public TimeSpan SinceCleaning(DateTimeOffset now) => (now - (Cleaned ?? Began ?? now)).Duration();
 
     private static async Task<DateTimeOffset?> ReadAsync(
         IObjectStore store, ulong fsid, string name, CancellationToken cancellationToken) =>
-        DateTimeOffset.TryParse(
-            await store.ReadTextAsync(KeyOf(fsid, name), cancellationToken),
-            CultureInfo.InvariantCulture,
-            DateTimeStyles.AssumeUniversal,
-            out var time)
+        Parse(await store.ReadTextAsync(KeyOf(fsid, name), cancellationToken));
+
+    private static DateTimeOffset? Parse(string? text) =>
+        DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
             ? time
             : null;
 

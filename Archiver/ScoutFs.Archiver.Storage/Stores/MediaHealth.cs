@@ -20,6 +20,6 @@ internal sealed record MediaHealth(
     /// <summary>A message for each drive that lacks a protection against overwriting.</summary>
     public IReadOnlyList<string> Weaknesses { get; init; } = [];
 
-    /// <summary>When a cartridge was last given up, in whole seconds; null: none is.</summary>
-    public DateTimeOffset? LostAt { get; init; }
+    /// <summary>When each lost cartridge was given up, in whole seconds.</summary>
+    public IReadOnlyList<DateTimeOffset> LostAt { get; init; } = [];
 }

@@ -39,7 +39,8 @@ internal static class TapeHealth
         if (drives.Count > 0 && drives.All(drive => drive.IsDisabled))
             problems.Add("All drives are disabled. Run \"scoutfs-archiver tape enable DRIVE\".");
         var cartridges = await cache.ListCartridgesAsync(end);
-        var lostAt = cartridges.Where(one => one.State == CartridgeState.Lost).Max(one => one.LostAt);
+        var lostAt = cartridges.Where(one => one.State == CartridgeState.Lost).Select(one => one.LostAt)
+            .OfType<DateTimeOffset>();
         problems.AddRange(cartridges.Select(one => one.FindProblem()).OfType<string>());
         await foreach (var entry in cache.ListAsync(TapeKeys.Stuck, end).Take(MaxStuckListed))
         {
@@ -70,7 +71,7 @@ internal static class TapeHealth
         return new MediaHealth(isRunning ? status.Host : null, bytes, status.Activities, status.Wanted, [.. all])
         {
             Weaknesses = status.Weaknesses ?? [],
-            LostAt = lostAt is { } at ? DateTimeOffset.FromUnixTimeSeconds(at.ToUnixTimeSeconds()) : null,
+            LostAt = [.. lostAt.Select(at => DateTimeOffset.FromUnixTimeSeconds(at.ToUnixTimeSeconds()))],
         };
     }
 }

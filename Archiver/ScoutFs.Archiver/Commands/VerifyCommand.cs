@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.CommandLine;
 using System.Linq;
 using System.Threading;
@@ -61,6 +62,20 @@ internal static class VerifyCommand
             cancellationToken));
     }
 
+    // The check itself reports a store that fails.
+    private static async Task<List<DateTimeOffset>> ListCartridgeLossesAsync(
+        ArchiverSession session, CancellationToken end)
+    {
+        List<DateTimeOffset> lostAt = [];
+        foreach (var store in session.Stores.All.Where(one => one.Traits.HasRemovableMedia))
+        {
+            _ = await Attempt.OnStoreAsync(
+                async () => lostAt.AddRange((await store.ReadMediaHealthAsync(end))?.LostAt ?? []));
+        }
+
+        return lostAt;
+    }
+
     private static async Task<int> RunAsync(
         ArchiverSession session,
         string[] paths,
@@ -104,7 +119,7 @@ internal static class VerifyCommand
             bool isIntact = await repair.RunAsync(
                 readsParts: paths.Length == 0 && shared.Pass is null, cancellationToken);
             progress = () => $"{Describe(check.Totals)}. {shared.Pass?.Describe()}";
-            totals = paths.Length > 0 ? await WalkAsync() : await shared.RunAsync(positions, cancellationToken);
+            totals = paths.Length > 0 ? await WalkAsync() : await CheckAllAsync();
             if (paths.Length == 0 && totals.Faults > check.FaultCount)
                 report("Other processes of this verification found faults, or left out a store. See their output.");
             totals = totals.Add(new CheckTotals(Faults: repair.RepairedCount, Repaired: repair.RepairedCount));
@@ -116,6 +131,16 @@ internal static class VerifyCommand
                 report($"Replication was behind: {replicator.ObjectCount} objects were copied between the stores.");
 
             void Warn(string message) => report(NameText.Escape(message));
+
+            // The time of the check cannot show that it covers a cartridge that was given up while a clock was ahead.
+            async Task<CheckTotals> CheckAllAsync()
+            {
+                var lostAt = shared.Pass is null ? await ListCartridgeLossesAsync(session, cancellationToken) : [];
+                var all = await shared.RunAsync(positions, cancellationToken);
+                if (!all.IsIncomplete && lostAt.Exists(at => at > time.GetUtcNow()))
+                    await MaintenanceTimes.NoteCheckedLossesAsync(store, number, lostAt, cancellationToken);
+                return all;
+            }
 
             async Task<CheckTotals> WalkAsync()
             {

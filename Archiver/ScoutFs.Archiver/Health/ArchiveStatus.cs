@@ -60,6 +60,9 @@ internal sealed record ArchiveStatus
     /// <summary>When periodic work last finished.</summary>
     public MaintenanceTimes Times { get; init; } = new();
 
+    /// <summary>See <see cref="MaintenanceTimes.NoteCheckedLossesAsync"/>.</summary>
+    public IReadOnlyList<DateTimeOffset> CheckedLosses { get; init; } = [];
+
     /// <summary>The volume was rolled back at some time.</summary>
     public bool HasLaterEpoch { get; init; }
 
@@ -263,7 +266,7 @@ internal sealed record ArchiveStatus
         }
 
         var lastCheck = Times.Checked <= ClockSkew.LatestAt(Time) ? Times.Checked : DateTimeOffset.MinValue;
-        if (Stores.Any(store => store.Media?.LostAt > lastCheck))
+        if (Stores.Any(store => store.Media?.LostAt.Except(CheckedLosses).Any(at => at > lastCheck) == true))
         {
             yield return new(
                 "check-needed", "A cartridge was given up. Run \"scoutfs-archiver verify\" to replace its copies.");

@@ -106,6 +106,9 @@ internal sealed class StatusReader(IArchiveVolume volume, ArchiveView store, Tim
                 .Take(ArchiveStatus.MaxMarked)
                 .CountAsync(cancellationToken),
             Times = await MaintenanceTimes.ReadAsync(store, life.Number, cancellationToken),
+            CheckedLosses = store.Set.All.Any(one => one.Traits.HasRemovableMedia)
+                ? await MaintenanceTimes.ReadCheckedLossesAsync(store, life.Number, cancellationToken)
+                : [],
             HasLaterEpoch = life.Number != space.Fsid && life.Earlier is null,
             IsRolledBack = await life.FindStoreRollbackAsync(cancellationToken) is not null,
             Losses = await new LostHistory(store, life.Number).ListCurrentAsync(null, cancellationToken),

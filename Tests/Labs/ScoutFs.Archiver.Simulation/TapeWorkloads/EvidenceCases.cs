@@ -53,6 +53,7 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
            select Case(
                $"12-evidence/reuse-reads/pointers-{loss}-{count}",
                one => one.ReuseAfterCleaningAsync(count, isEncrypted: false, loss)),
+        Case("12-evidence/given-up-in-the-future", one => one.ForgetWithClockAheadAsync()),
         Case("12-evidence/failed-command", one => one.FailCommandAsync()),
         Case("12-evidence/reuse-reads/exported", one => one.ReuseWithoutSuccessorAsync()),
         Case("12-evidence/reuse-reads/operator", one => one.ReuseInSingleDriveAsync()),
@@ -162,6 +163,27 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
         _ = await ExpectAsync(0, $"tape repack {First}");
         _ = await ExpectAsync(0, $"tape reuse {First}");
         _ = await ExpectAsync(0, "recall ~");
+    }
+
+    // Only a later verify clears the warning, and the false date hides no further loss.
+    private async Task ForgetWithClockAheadAsync()
+    {
+        const string Warning = "A cartridge was given up";
+        await RepackAsync();
+        _ = await ExpectAsync(0, "recall ~");
+        _ = await ExpectAsync(0, "verify");
+        World.ClockErrors[Admin.Node.Name] = TimeSpan.FromDays(400);
+        _ = await ExpectAsync(0, $"tape forget {Second}");
+        World.ClockErrors.Clear();
+        _ = await ExpectAsync(1, "status", Warning);
+        _ = await Admin.RunAsync("verify");
+        var status = await Admin.RunAsync("status");
+        Require(!Prints(status, Warning), "verify does not clear the warning", status);
+
+        _ = await ExpectAsync(0, "tape flush");
+        World.Scheduler.Now += TimeSpan.FromMinutes(1);
+        _ = await ExpectAsync(0, "tape forget P003L9");
+        _ = await ExpectAsync(1, "status", Warning);
     }
 
     // The target of a repack is lost, and then the drive fails to list its source.

@@ -212,7 +212,7 @@ internal sealed class HealthTests
             Time = now,
             Times = new(now.AddDays(-9), now, ahead, isVerified ? ahead : null),
             Scrub = new() { Finished = isVerified ? 0 : ahead.ToUnixTimeSeconds() },
-            Stores = [new("tape", "", null) { Media = new(null, 0, [], [], []) { LostAt = now } }],
+            Stores = [new("tape", "", null) { Media = new(null, 0, [], [], []) { LostAt = [now] } }],
         };
         var codes = status.ListProblems(_settings with { Scrub = new(TimeSpan.FromDays(1), 0) })
             .Select(problem => problem.Code);
