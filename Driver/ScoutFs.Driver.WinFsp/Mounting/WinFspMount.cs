@@ -149,10 +149,11 @@ public sealed class WinFspMount : IAsyncDisposable
     /// <summary>The latencies of the requests.</summary>
     public RequestStatistics Requests { get; }
 
-    /// <summary>Reports a blocked drive and lost writes; null if there are none.</summary>
-    public string? Notice => _operations.BlockedNotice is { } blocked
-        ? $"{blocked} {_lostWrites.Notice}".TrimEnd()
-        : _lostWrites.Notice;
+    /// <summary>Explains that Windows delays all opens on the drive; null if it does not.</summary>
+    public string? BlockedNotice => _operations.BlockedNotice;
+
+    /// <summary>Reports the last failed writeback; null if there was none for a day.</summary>
+    public string? LostWritesNotice => _lostWrites.Notice;
 
     /// <summary>The call in which programs wait for a slow recall: "open" or "read".</summary>
     public string RecallWaits => _files.WaitVolume is { IsProven: true } ? "open" : "read";

@@ -44,8 +44,8 @@ internal interface IFrontEnd : IAsyncDisposable
     /// <summary>True for a read-only mount.</summary>
     bool IsReadOnly { get; }
 
-    /// <summary>A problem that applications may not have seen, for the status; null if there is none.</summary>
-    string? Notice => null;
+    /// <summary>The problems that applications may not have seen, with their stable codes.</summary>
+    IEnumerable<(string Code, string Message)> Problems => [];
 
     /// <summary>Maintains the mapping of Windows accounts; null on other systems.</summary>
     IdMapUpkeep? Ids => null;

@@ -58,7 +58,19 @@ internal sealed class WinFspFrontEnd : IFrontEnd
     public bool IsReadOnly => false;
 
     /// <inheritdoc/>
-    public string? Notice => Ids?.Notice is { } notice ? $"{_mount.Notice} {notice}".TrimStart() : _mount.Notice;
+    /// <remarks>None has the code "mount": an alert that lasts for a day would hide later ones with its code.</remarks>
+    public IEnumerable<(string Code, string Message)> Problems
+    {
+        get
+        {
+            if (_mount.BlockedNotice is { } blocked)
+                yield return ("recall-waiting", blocked);
+            if (_mount.LostWritesNotice is { } lost)
+                yield return ("writes-lost", lost);
+            if (Ids?.Notice is { } stale)
+                yield return ("id-map-stale", stale);
+        }
+    }
 
     /// <inheritdoc/>
     public IdMapUpkeep? Ids { get; init; }

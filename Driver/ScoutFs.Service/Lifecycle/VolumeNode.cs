@@ -146,7 +146,8 @@ internal sealed class VolumeNode : IAsyncDisposable
     /// <summary>The current state and its status message.</summary>
     public (NodeState State, string Message) Condition => ConditionWith(Mount?.IsFrozen == true
         ? Frozen
-        : $"{_claim.Upkeep?.Expiry ?? _claim.Corruption.Notice} {Volatile.Read(ref _frontEnd)?.Notice}".Trim());
+        : string.Join(' ', FrontEndProblems.Select(static problem => problem.Message)
+            .Prepend(_claim.Upkeep?.Expiry ?? _claim.Corruption.Notice)).Trim());
 
     /// <summary>The reasons why files may be unreadable, or the mount is impaired or soon will be, with their stable
     /// codes. A freeze is not one.</summary>
@@ -166,7 +167,7 @@ internal sealed class VolumeNode : IAsyncDisposable
                 ("metadata-full", _claim.Space.MetaNotice),
                 ("certificate-expiring", _claim.Upkeep?.CertificateWarning ?? ""),
             ];
-            return all.Where(static problem => problem.Message.Length > 0);
+            return all.Where(static problem => problem.Message.Length > 0).Concat(FrontEndProblems);
         }
     }
 
@@ -210,6 +211,8 @@ internal sealed class VolumeNode : IAsyncDisposable
 
     /// <summary>Number of operations that are blocked on offline data.</summary>
     public int WaitingCount => Mount?.FileSystem.ListWaiting(0, 0, int.MaxValue).Count ?? 0;
+
+    private IEnumerable<(string Code, string Message)> FrontEndProblems => Volatile.Read(ref _frontEnd)?.Problems ?? [];
 
     /// <summary>Claims the volume and mounts it.</summary>
     /// <param name="meta">Metadata device. The caller owns it and keeps it open until this node is disposed.</param>

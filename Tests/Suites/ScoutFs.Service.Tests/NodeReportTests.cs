@@ -24,4 +24,17 @@ public sealed class NodeReportTests
         Assert.That(isolated.Problems, Has.One.Contains("The disk was removed."));
         Assert.That(isolated.ProblemCodes, Is.EqualTo(["mount-isolated"]));
     }
+
+    [Test]
+    public async Task GetNodeReport_AfterLostWrites_HasThemWithTheirOwnCode()
+    {
+        await using var service = await TestService.StartAsync();
+        using var volume = await ScoutFsVolume.ConnectAsync(service.Client.SocketPath);
+        service.FrontEnd.Problems = [("writes-lost", "Changes were not written.")];
+
+        var report = await volume.GetNodeReportAsync();
+
+        Assert.That(report.Problems, Is.EqualTo([service.Node.Condition.Message]));
+        Assert.That(report.ProblemCodes, Is.EqualTo(["writes-lost"]));
+    }
 }

@@ -37,6 +37,9 @@ internal sealed class TestFrontEnd : IFrontEnd
     public string Transport => "memory";
 
     /// <inheritdoc/>
+    public IEnumerable<(string Code, string Message)> Problems { get; set; } = [];
+
+    /// <inheritdoc/>
     public Task Completion => _completion.Task;
 
     /// <inheritdoc/>

@@ -126,7 +126,7 @@ internal sealed class TwoDriveTests
         // Windows may have attempted the writeback already.
         _ = view.Flush();
         Assert.That(Q.FlushFileBuffers(file), Is.Not.Zero);
-        Assert.That(_cluster.Drives[1].Mount.Notice, Does.Contain($"{At("f")[2..]} were not written"));
+        Assert.That(_cluster.Drives[1].Mount.LostWritesNotice, Does.Contain($"{At("f")[2..]} were not written"));
         Write(Q, "f", 2, "w");
         Assert.That(Read(Q, "f", 0, 3), Is.EqualTo("P.w"));
         view.Dispose();

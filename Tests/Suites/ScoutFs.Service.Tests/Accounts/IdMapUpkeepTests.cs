@@ -119,6 +119,19 @@ internal sealed class IdMapUpkeepTests
     }
 
     [Test]
+    public async Task Change_RepeatedWhileNodesCannotApplyIt_FailsAgainAsync([Values] bool isCluster)
+    {
+        var drive = await MountAsync(isCluster ? "cluster,quorum_slot_nr=0" : "noatime");
+        _directory = null;
+        IdMapChange source = new() { Source = "directory" }, user = new() { Users = { Alice + "=1000" } };
+        foreach (var change in (IdMapChange[])[source, source, user, user])
+        {
+            var failure = await Assert.ThrowsAsync<NodeException>(() => drive.ChangeAsync(change));
+            Assert.That(failure!.Message, Does.Contain("not every node has confirmed it"));
+        }
+    }
+
+    [Test]
     public async Task Forget_WhileTheDirectoryWasNeverRead_EndsTheAccessAsync()
     {
         var drive = await MountAsync();
@@ -165,6 +178,7 @@ internal sealed class IdMapUpkeepTests
         Assert.That(await drive.NewUidAsync(), Is.EqualTo(5000));
         Assert.That(drive.Ids.Value.Directory.Domains, Is.EqualTo(DirectoryWith(5000).Domains));
         Assert.That(drive.Status, Does.Contain("last known").And.Contain("It is down."));
+        Assert.That(drive.Node.Problems, Is.EqualTo([("id-map-stale", drive.Status)]));
 
         // First the retry, then the hourly refresh.
         foreach (uint uid in (uint[])[5001, 5002])

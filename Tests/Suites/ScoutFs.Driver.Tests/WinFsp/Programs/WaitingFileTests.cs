@@ -179,17 +179,17 @@ internal sealed class WaitingFileTests(bool usesNotifySessions) : PacedDriveFixt
         var renamed = Open(@"X:\f", Rights.Delete);
         var (reading, other) = (ReadAsync(Open(@"X:\f"), offline), ReadAsync(Open(@"X:\g"), innocent));
         var renaming = StartAsync(() => Kernel.Rename(renamed, "moved").Status, requests: 0);
-        for (int tick = 0; tick < 5000 && Mount.Notice is null; tick++)
+        for (int tick = 0; tick < 5000 && Mount.BlockedNotice is null; tick++)
         {
             await Task.Delay(1);
             Clock.Advance(TimeSpan.FromMilliseconds(100));
         }
 
-        Assert.That(Mount.Notice, Does.Contain("delaying all opens").And.Contain("scoutfs recalls"));
+        Assert.That(Mount.BlockedNotice, Does.Contain("delaying all opens").And.Contain("scoutfs recalls"));
         await StageAsync(offline);
         await StageAsync(innocent);
         Assert.That((await reading, await other, await renaming), Is.EqualTo((Success, Success, 0)));
-        Clock.Until(() => Mount.Notice is null);
+        Clock.Until(() => Mount.BlockedNotice is null);
     }
 
     [Test]
