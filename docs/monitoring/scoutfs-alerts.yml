@@ -31,7 +31,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The mount of {{ $labels.instance }} reports a fault.
-          description: '"scoutfs status" and /healthz show the fault.'
+          description: '"scoutfs status" shows the fault.'
 
       - alert: ScoutFsMountHung
         expr: scoutfs_metrics_stale_seconds > 30

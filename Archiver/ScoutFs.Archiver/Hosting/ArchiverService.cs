@@ -181,8 +181,10 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
         return report.Metrics.Concat(host.Traffic).OrderBy(metric => metric.Name, StringComparer.Ordinal);
     }
 
-    private string? FindProblem() =>
-        findMover() is null ? Starting : ListProblems() is [var first, ..] ? first.Message : null;
+    // Only the code, because the message and the subject may name files.
+    private string? FindProblem() => findMover() is null ? Starting
+        : ListProblems() is [var first, ..] ? $"{first.Code}: see \"scoutfs-archiver status\" and the log."
+        : null;
 
     private IReadOnlyList<Problem> ListProblems() => findMover()?.Health.Problems ?? _waiting;
 }

@@ -189,7 +189,7 @@ internal sealed class AdminServer : IAsyncDisposable
         app.MapGrpcService<NodeAdminService>();
         app.MapGrpcService<ArchiveService>();
         var pages = app.Services.GetRequiredService<MetricsPages>();
-        app.MapGet("/healthz", pages.AnswerHealthAsync);
+        app.MapGet("/healthz", pages.AnswerDetailedHealthAsync);
         app.MapGet("/metrics", pages.AnswerMetricsAsync);
         return app;
     }

@@ -68,7 +68,7 @@ tests:
           - exp_labels: { severity: warning, job: scoutfs, instance: bad }
             exp_annotations:
               summary: The mount of bad reports a fault.
-              description: '"scoutfs status" and /healthz show the fault.'
+              description: '"scoutfs status" shows the fault.'
 
   - interval: 1m
     input_series:

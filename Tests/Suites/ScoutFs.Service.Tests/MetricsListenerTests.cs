@@ -73,6 +73,26 @@ public sealed class MetricsListenerTests
     }
 
     [Test]
+    public async Task Health_WithAProblemOfAFile_HasItsCodeButNoName()
+    {
+        await using var listener = await StartAsync(Address, new ListenerSettings());
+        using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        _service.FrontEnd.Problems = [("writes-lost", "Changes to /secret were not written.")];
+        try
+        {
+            using var response = await client.GetAsync(new Uri($"http://{Address}/healthz"));
+            Assert.That(response.StatusCode, Is.EqualTo(HttpStatusCode.ServiceUnavailable));
+            Assert.That(
+                await response.Content.ReadAsStringAsync(),
+                Does.Not.Contain("secret").And.StartWith("mounted\nwrites-lost: "));
+        }
+        finally
+        {
+            _service.FrontEnd.Problems = [];
+        }
+    }
+
+    [Test]
     public async Task Request_WithTokenFile_NeedsTheCurrentToken(CancellationToken cancellationToken)
     {
         string file = Save("token", Token + "\n");
