@@ -28,7 +28,6 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
     private const string Starting = "Waiting to start. The log says for what.";
 
     private readonly ArchiverSettings _settings = host.ReadSettings(config);
-    private readonly DateTimeOffset _started = host.Time.GetUtcNow();
     private WebListener? _metrics;
     private IDisposable? _nameLock;
     private CancellationTokenSource? _stop;
@@ -155,15 +154,16 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
         }
     }
 
-    private TimeSpan Lag => host.Time.GetUtcNow() - (findMover()?.ArchivedUntil ?? _started);
-
     private IEnumerable<Metric> ReadMetrics()
     {
         var mover = findMover();
         var (waiting, running) = mover?.Recalls ?? default;
         report.Gauge("healthy", "1 while /healthz answers 200.").Set(FindProblem() is null ? 1 : 0);
         report.Gauge("failed_files", "Files that could not be archived.").Set(mover?.FailedCount ?? 0);
-        report.Gauge("lag_seconds", "Changes older than this are archived or failed.").Set((long)Lag.TotalSeconds);
+        var lag = report.Gauge("lag_seconds", "Changes older than this are archived or failed. Absent while unknown.");
+        var until = mover?.ArchivedUntil;
+        if (until is { } known)
+            lag.Set((long)(host.Time.GetUtcNow() - known).TotalSeconds);
         report.Gauge("recalls_queued", "Recalls that wait for their turn.").Set(waiting);
         report.Gauge("recalls_running", "Recalls in progress.").Set(running);
         var stores = mover?.Copies.Health ?? [];
@@ -178,7 +178,8 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
         report.Gauge("scrub_repaired", "Faults that the scrub has repaired.").Set(scrub.Repaired);
         report.Gauge("scrub_unrepaired", "Faults that the scrub could not repair.").Set(scrub.Unrepaired);
         report.Gauge("scrub_finished_seconds", "When a scrub last finished, since 1970.").Set(scrub.Finished);
-        return report.Metrics.Concat(host.Traffic).OrderBy(metric => metric.Name, StringComparer.Ordinal);
+        return report.Metrics.Where(metric => metric != lag || until is not null)
+            .Concat(host.Traffic).OrderBy(metric => metric.Name, StringComparer.Ordinal);
     }
 
     // Only the code, because the message and the subject may name files.
