@@ -69,7 +69,8 @@ internal sealed class MappedHoles(FileSystem fs)
         async ValueTask<FsError> AllocateAsync() =>
             await fs.CheckFreeSpaceAsync(blocks, request.Interrupted) == FsError.NoSpace
                 ? FsError.NoSpace
-                : await fs.FallocateAsync(request.Header.Node, offset, end - offset, true, request.Interrupted);
+                : await fs.FallocateAsync(
+                    request.Header.Node, offset, end - offset, keepsSize: true, request.Interrupted, isMapped: true);
     }
 
     private async ValueTask<bool> HasFreeAsync(ulong blocks, FuseRequest request) => blocks <= fs.GrantedDataBlocks

@@ -18,7 +18,10 @@ public sealed class FullVolumeTests
     [TestCase(false, 0, true)]
     [TestCase(true, 0, false)]
     [TestCase(true, 8, false)]
-    public async Task PageFault_InAWritableHole_RaisesSigbus(bool isCluster, int freePages, bool hasOfflineData)
+    [TestCase(false, 8, false, true)]
+    [TestCase(true, 8, false, true)]
+    public async Task PageFault_InAWritableHole_RaisesSigbus(
+        bool isCluster, int freePages, bool hasOfflineData, bool isOverQuota = false)
     {
         await using TestCluster? cluster = isCluster ? await TestCluster.MountAsync(count: 2) : null;
         await using TestVolume? volume = isCluster ? null : await TestVolume.MountAsync();
@@ -41,6 +44,14 @@ public sealed class FullVolumeTests
         }
 
         spare.Truncate(Page).Ok();
+        if (isOverQuota)
+        {
+            root.SetXattr("file", "scoutfs.totl.bytes.1.2.3", "2").Ok();
+            file.SyncVolume().Ok();
+            file.AddWriteQuota(limit: 1).Ok();
+            file.WriteAt(0, "data").Is(Errno.EDQUOT);
+        }
+
         using var peer = new Peer();
         peer.Call("open", "writer", root.FullPathOf("file"), (int)O_RDWR).Ok();
         peer.Call("open", "reader", root.FullPathOf("file"), (int)O_RDONLY).Ok();
@@ -51,7 +62,9 @@ public sealed class FullVolumeTests
         // Each of these may be dirty, so together they need all that is free.
         for (int i = 1; i <= freePages; i++)
             peer.Call("touch", "writer", (3 * Distance) + (i << 20)).Ok();
-        Assert.That(spare.Fallocate(Allocation.Extend, Page, Page).Error, Is.EqualTo(Errno.ENOSPC));
+        Assert.That(
+            spare.Fallocate(Allocation.Extend, Page, Page).Error,
+            Is.EqualTo(isOverQuota ? Errno.EDQUOT : Errno.ENOSPC));
         peer.Begin("touch", "writer", 3 * Distance);
         Assert.That(peer.WaitForExit(), Is.EqualTo(KilledByBusError));
     }

@@ -31,6 +31,9 @@ public struct FallocateOperation(
 
     private int _searchCount;
 
+    /// <summary>Quotas do not apply, as for the writeback that will use the blocks.</summary>
+    public bool SkipsQuota { get; init; }
+
     /// <summary>
     /// None; NotFound, IsDirectory, Invalid, NotPermitted under retention, FileTooLarge, Corrupt.
     /// </summary>
@@ -55,7 +58,9 @@ public struct FallocateOperation(
             return true;
         if (!data.EndTruncation(context, inode))
             return false;
-        if (!data.DropOfflinePastEnd(context, inode) || !FileIoContext.CheckQuota(context, inode, out error))
+        if (!data.DropOfflinePastEnd(context, inode))
+            return false;
+        if (!SkipsQuota && !FileIoContext.CheckQuota(context, inode, out error))
             return false;
         Error = error;
         if (error != FsError.None)

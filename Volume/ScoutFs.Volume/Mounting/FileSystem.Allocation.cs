@@ -35,21 +35,23 @@ public sealed partial class FileSystem
     /// <param name="length">Bytes; 0 does nothing.</param>
     /// <param name="keepsSize">True to leave the file size unchanged.</param>
     /// <param name="cancellationToken">Cancels a wait; the call then frees what it has allocated.</param>
+    /// <param name="isMapped">For a page fault: quotas do not apply, and the caller has checked the free space.</param>
     /// <returns>None; Invalid for a range that wraps, FileTooLarge; NotPermitted, QuotaExceeded, NoSpace…</returns>
     public async ValueTask<FsError> FallocateAsync(
-        ulong ino, ulong offset, ulong length, bool keepsSize, CancellationToken cancellationToken)
+        ulong ino, ulong offset, ulong length, bool keepsSize, CancellationToken cancellationToken,
+        bool isMapped = false)
     {
         if (length == 0)
             return FsError.None;
-        var error = FileIoContext.BlocksOf(length) < GrantedDataBlocks
+        var error = isMapped || FileIoContext.BlocksOf(length) < GrantedDataBlocks
             ? FsError.None
             : await CheckAllocationAsync(ino, offset, length, cancellationToken);
         List<DataExtent>? allocated = null;
         var now = Now;
         for (ulong next = BlockOf(offset); error == FsError.None;)
         {
-            (error, var batch) = await _runner.RunAsync(
-                new FallocateOperation(ino, offset, length, next, keepsSize, now, _mount.Data), cancellationToken);
+            var operation = new FallocateOperation(ino, offset, length, next, keepsSize, now, _mount.Data);
+            (error, var batch) = await _runner.RunAsync(operation with { SkipsQuota = isMapped }, cancellationToken);
             if (error != FsError.None)
                 break;
             if (batch.IsDone)

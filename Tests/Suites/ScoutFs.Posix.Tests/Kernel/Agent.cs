@@ -60,6 +60,13 @@ public static unsafe class Agent
         return file.Call(0x4068e813, fields);
     }
 
+    /// <summary>Adds a quota rule that refuses all writes while the sum of the total 1.2.3 is above a limit.</summary>
+    public static Result AddWriteQuota(this OpenFile file, long limit)
+    {
+        const long WriteOperation = 1 << 8;
+        return file.Call(0x4030e815, 1, 2, 3, limit, WriteOperation, 0);
+    }
+
     /// <summary>Blocks of a file that somebody waits for.</summary>
     public static List<long> Waiting(this OpenFile file, ulong ino)
     {
