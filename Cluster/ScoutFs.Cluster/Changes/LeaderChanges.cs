@@ -98,12 +98,9 @@ internal sealed class LeaderChanges(IRunningLeader host, NodeEnvironment? contex
 
     private async Task<string> ChangeAsync(AdminMessage request)
     {
-        var freeze = ActiveFreeze;
-        if (request.Kind == AdminKind.Thaw && freeze is null)
-            throw Participants.Refusal("The volume is not frozen. A timeout, an unmount or a new leader thaws it.");
-        if (request.Kind == AdminKind.Thaw)
-            return request.IsDry ? freeze!.Notice : await freeze!.ThawAsync();
         var all = new Participants(host, time);
+        if (request.Kind == AdminKind.Thaw)
+            return await ThawAsync(all, request);
         all.RequireAll();
         await SettleAsync(all);
         return request.Kind switch
@@ -113,6 +110,18 @@ internal sealed class LeaderChanges(IRunningLeader host, NodeEnvironment? contex
             AdminKind.AddVoter or AdminKind.RemoveVoter or AdminKind.MoveVoter => await ChangeVotersAsync(all, request),
             _ => throw Participants.Refusal("The leader runs a release that lacks this operation; upgrade it."),
         };
+    }
+
+    private async Task<string> ThawAsync(Participants all, AdminMessage request)
+    {
+        var end = request.First == 0 ? FreezeEnd.Thawed : (FreezeEnd)request.First;
+        if (ActiveFreeze is { } freeze)
+            return request.IsDry ? freeze.Notice : await freeze.ThawAsync(end);
+
+        // The caller learns that its freeze has lapsed, so the mounts need not remember that one.
+        if (end == FreezeEnd.Thawed && !request.IsDry)
+            all.TellAll(new(AdminKind.ResumeChanges, (ulong)end), wasChecked: false);
+        throw Participants.Refusal("The volume is not frozen. A timeout, an unmount or a new leader thaws it.");
     }
 
     // Completes an earlier change whose commit has failed, so that the checks see what is on the disk.

@@ -32,6 +32,12 @@ public sealed class NodeChanges
     private readonly Lock _mutex = new();
     private (ITimer Timer, ulong Term)? _freeze;
 
+    // A thaw names no freeze, so it must fail while it could be that of a freeze that has lapsed. Every mount counts
+    // those, which outlasts the leader. The node that requested one also remembers it until it is asked for a thaw.
+    private ulong _lapsedCount;
+    private bool _isOwnFreeze;
+    private bool _hasOwnLapsed;
+
     /// <summary>Begins to serve the leader's requests.</summary>
     internal NodeChanges(Mount mount, LeaderChannel channel, KnownSizes sizes, TimeProvider time)
     {
@@ -67,7 +73,7 @@ public sealed class NodeChanges
 
         return response == AdminMessage.Unknown
             ? AdminMessage.Refusal($"The leader at {FindLeader()?.AddressText} {CannotTakePart}")
-            : response;
+            : TrackOwnFreeze(request, response);
     }
 
     /// <summary>Like <see cref="RequestAsync"/>, but repeats the request for a limited time while the refusal is
@@ -87,9 +93,11 @@ public sealed class NodeChanges
     }
 
     /// <summary>Ends a freeze on all nodes, also one that is still beginning.</summary>
-    public async Task EndFreezeAsync()
+    /// <param name="isWithdrawn">Its caller has given up, and will not thaw.</param>
+    public async Task EndFreezeAsync(bool isWithdrawn = false)
     {
-        while (_mount.IsFrozen && !(await RequestAsync(new(AdminKind.Thaw), CancellationToken.None)).IsDone)
+        var thaw = new AdminMessage(AdminKind.Thaw, (ulong)(isWithdrawn ? FreezeEnd.Withdrawn : FreezeEnd.Lapsed));
+        while (_mount.IsFrozen && !(await RequestAsync(thaw, CancellationToken.None)).IsDone)
             await Task.Delay(TimeSpan.FromSeconds(1), _time);
     }
 
@@ -103,7 +111,21 @@ public sealed class NodeChanges
     internal void OnLeader(ulong term)
     {
         lock (_mutex)
-            _ = _freeze?.Term != term && TryThaw();
+            _ = _freeze?.Term != term && TryThaw(FreezeEnd.Lapsed);
+    }
+
+    private AdminMessage TrackOwnFreeze(AdminMessage request, AdminMessage response)
+    {
+        lock (_mutex)
+        {
+            if (request is { Kind: AdminKind.Freeze, IsDry: false } && response.IsDone)
+                (_isOwnFreeze, _hasOwnLapsed) = (_freeze is not null, _hasOwnLapsed || _freeze is null);
+            if (request is not { Kind: AdminKind.Thaw, First: 0, IsDry: false } || response.IsTransient)
+                return response;
+            bool isAmbiguous = _hasOwnLapsed && response.IsDone;
+            _hasOwnLapsed = false;
+            return isAmbiguous ? AdminMessage.Refusal(VolumeFreeze.Ambiguous) : response;
+        }
     }
 
     private async Task<AdminMessage> RespondAsync(AdminMessage request)
@@ -118,7 +140,7 @@ public sealed class NodeChanges
                 AdminKind.HoldChanges when FindFreezeObstacle() is { } obstacle => AdminMessage.Refusal(obstacle),
                 AdminKind.HoldChanges when request.IsDry => AdminMessage.Done(),
                 AdminKind.HoldChanges => ResultOf("commit", await FreezeAsync(request.First)),
-                AdminKind.ResumeChanges => TryThaw() ? AdminMessage.Done() : AdminMessage.Refusal("It was not frozen."),
+                AdminKind.ResumeChanges => Resume((FreezeEnd)request.First),
                 _ when request.IsForMount => await Forwarded(request),
                 _ => AdminMessage.Unknown,
             };
@@ -160,19 +182,35 @@ public sealed class NodeChanges
         {
             _freeze?.Timer.Dispose();
             var limit = TimeSpan.FromSeconds((long)seconds);
-            _freeze = (_time.CreateTimer(_ => TryThaw(), null, limit, Timeout.InfiniteTimeSpan), _channel.Term);
+            var timer = _time.CreateTimer(_ => TryThaw(FreezeEnd.Lapsed), null, limit, Timeout.InfiniteTimeSpan);
+            _freeze = (timer, _channel.Term);
             return _mount.FreezeAsync();
         }
     }
 
-    private bool TryThaw()
+    private AdminMessage Resume(FreezeEnd end)
+    {
+        lock (_mutex)
+        {
+            bool wasFrozen = TryThaw(end);
+            ulong lapsedCount = end == FreezeEnd.Thawed ? _lapsedCount : 0;
+
+            // A job that has crashed never thaws, so the thaw that fails for it clears the count.
+            _lapsedCount -= wasFrozen ? lapsedCount : Math.Min(lapsedCount, 1);
+            return wasFrozen ? new(AdminKind.Done, lapsedCount) : AdminMessage.Refusal("It was not frozen.");
+        }
+    }
+
+    private bool TryThaw(FreezeEnd end)
     {
         lock (_mutex)
         {
             if (_freeze is not var (timer, _))
                 return false;
             timer.Dispose();
-            _freeze = null;
+            if (end == FreezeEnd.Lapsed)
+                (_lapsedCount, _hasOwnLapsed) = (_lapsedCount + 1, _hasOwnLapsed || _isOwnFreeze);
+            (_freeze, _isOwnFreeze) = (null, false);
             _mount.Thaw();
             return true;
         }

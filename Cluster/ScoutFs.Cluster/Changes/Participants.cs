@@ -67,12 +67,14 @@ internal sealed class Participants(IRunningLeader host, TimeProvider time)
         return response.IsDone ? response : throw Refusal($"{NameOf(rid)} reports: {response.Text}");
     }
 
-    /// <summary>Sends a request without waiting, after <see cref="RequireAll"/>. A mount that has lost its connection
-    /// gets it when it reconnects.</summary>
-    public void TellAll(AdminMessage request)
+    /// <summary>Sends a request to the mounts that can take part, without waiting. A mount that has lost its connection
+    /// gets it when it reconnects, if <see cref="RequireAll"/> has checked it.</summary>
+    public void TellAll(AdminMessage request, bool wasChecked = true)
     {
-        foreach (ulong rid in Mounts.Keys)
+        foreach (ulong rid in Mounts.Keys.Where(rid => wasChecked || IsAble(rid)))
             host.Sessions!.Find(rid)?.Send(WireCommand.Admin, request.ToPayload());
+
+        bool IsAble(ulong rid) => host.Sessions!.Find(rid)?.Features?.HasFlag(LinkFeatures.Admin) == true;
     }
 
     /// <summary>Commits a change, unless a mount has joined or left since the others were checked.</summary>

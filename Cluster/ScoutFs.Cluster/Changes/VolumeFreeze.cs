@@ -10,6 +10,11 @@ namespace ScoutFs.Cluster.Changes;
 /// <summary>One freeze, during which neither the mounts nor the leader change the volume.</summary>
 internal sealed class VolumeFreeze(Participants all, TimeSpan limit, TimeProvider time)
 {
+    /// <summary>Why a thaw fails that has ended a freeze which may not be its caller's.</summary>
+    public const string Ambiguous = "The volume is thawed, but an earlier freeze ended early and was never thawed, so "
+        + "this thaw may belong to either. Discard the snapshots, and repeat freeze and thaw. This is expected once "
+        + "after a snapshot job has crashed.";
+
     private readonly TaskCompletionSource _thawed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _frozenAt;
 
@@ -37,7 +42,7 @@ internal sealed class VolumeFreeze(Participants all, TimeSpan limit, TimeProvide
         }
         catch (VolumeException)
         {
-            End();
+            End(FreezeEnd.Withdrawn);
             throw;
         }
 
@@ -45,23 +50,25 @@ internal sealed class VolumeFreeze(Participants all, TimeSpan limit, TimeProvide
         Ended = WaitAsync(stopping);
     }
 
-    /// <summary>Thaws the volume, and refuses unless every node has stayed frozen until now.</summary>
-    public async Task<string> ThawAsync()
+    /// <summary>Thaws the volume, and refuses unless every node has stayed frozen until now, and no earlier freeze
+    /// awaits its thaw.</summary>
+    public async Task<string> ThawAsync(FreezeEnd end)
     {
-        var asking = Task.WhenAll(all.Mounts.Keys.Select(ResumeAsync));
+        var asking = Task.WhenAll(all.Mounts.Keys.Select(rid => ResumeAsync(rid, end)));
         bool hasLasted = _thawed.TrySetResult();
         await Ended;
-        await asking;
+        if ((await asking).Any(static lapsedCount => lapsedCount > 0))
+            throw Participants.Refusal(Ambiguous);
         return hasLasted
             ? "The volume is thawed. It has not changed since it was frozen."
             : throw Participants.Refusal("The freeze has timed out.");
     }
 
-    private async Task ResumeAsync(ulong rid)
+    private async Task<ulong> ResumeAsync(ulong rid, FreezeEnd end)
     {
         try
         {
-            _ = await all.AskAsync(rid, new(AdminKind.ResumeChanges));
+            return (await all.AskAsync(rid, new(AdminKind.ResumeChanges, (ulong)end))).First;
         }
         catch (VolumeException)
         {
@@ -77,13 +84,15 @@ internal sealed class VolumeFreeze(Participants all, TimeSpan limit, TimeProvide
 
         // The thread that stops the leader may hold a lock.
         await Task.Yield();
-        End();
+
+        // After a thaw, the mounts have continued already, and ignore this.
+        End(FreezeEnd.Lapsed);
     }
 
-    private void End()
+    private void End(FreezeEnd end)
     {
         _ = _thawed.TrySetResult();
         all.Leader.Commit.OtherWrites.Leave();
-        all.TellAll(new(AdminKind.ResumeChanges));
+        all.TellAll(new(AdminKind.ResumeChanges, (ulong)end));
     }
 }

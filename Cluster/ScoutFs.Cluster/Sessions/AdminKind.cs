@@ -25,7 +25,7 @@ public enum AdminKind
     /// <summary>To the leader: freeze for at most so many seconds.</summary>
     Freeze = 6,
 
-    /// <summary>To the leader: thaw.</summary>
+    /// <summary>To the leader: thaw. The first number is a FreezeEnd.</summary>
     Thaw = 7,
 
     /// <summary>To a mount: report the bytes of both devices.</summary>
@@ -41,6 +41,7 @@ public enum AdminKind
     HoldChanges = 35,
 
     /// <summary>To a mount: continue; it refuses if it has continued already.</summary>
+    /// <remarks>The first number is a FreezeEnd. That of the response counts the freezes that lapsed before.</remarks>
     ResumeChanges = 36,
 
     /// <summary>Apply the settings that the volume stores. The leader forwards this kind and all later ones to the

@@ -66,7 +66,7 @@ internal sealed class ChangeRequests(IMountedNode node, IBlockDevice meta, Clust
     {
         string notice = await AskUntilAnsweredAsync(ForLeader(), cancellationToken);
         if (cancellationToken.IsCancellationRequested && !change.IsDryRun)
-            await node.Changes.EndFreezeAsync();
+            await node.Changes.EndFreezeAsync(isWithdrawn: true);
         cancellationToken.ThrowIfCancellationRequested();
         return notice;
     }

@@ -133,6 +133,52 @@ internal sealed class OnlineChangeTests
     });
 
     [Test]
+    public void Thaw_OfALapsedFreezeDuringAnother_FailsOnce(
+        [Values("timeout", "move", "kill", "unmount")] string end, [Values] bool isOnOtherNode) =>
+        Run(async (_, leader, follower) =>
+        {
+            var first = isOnOtherNode ? leader : follower;
+            Assert.That((await first.ChangeAsync(AdminKind.Freeze, end == "timeout" ? 5U : 180U)).IsDone);
+            if (end == "move")
+                Assert.That((await leader.Node.HandOverAsync(null, None)).Item1, Is.Not.Null);
+            else if (end == "kill")
+                leader.Kill();
+            else if (end == "unmount")
+                await leader.Node.Changes.EndFreezeAsync();
+            Assert.That(await follower.CreateAsync("in the gap"), Is.Not.Zero);
+
+            var reply = await FreezeAndThawAsync(follower, follower);
+
+            Assert.That(reply.Text, Does.Contain("Discard the snapshots"));
+            Assert.That(reply.IsDone || follower.Node.Mount.IsFrozen, Is.False);
+            Assert.That((await FreezeAndThawAsync(follower, follower)).IsDone);
+        });
+
+    [Test]
+    public void Thaw_OfALapsedFreezeAfterAnotherJobHasRetried_Fails() => Run(static async (_, leader, follower) =>
+    {
+        Assert.That((await follower.ChangeAsync(AdminKind.Freeze, 5)).IsDone);
+        Assert.That(await follower.CreateAsync("in the gap"), Is.Not.Zero);
+        Assert.That((await FreezeAndThawAsync(leader, leader)).IsDone, Is.False);
+        Assert.That((await FreezeAndThawAsync(leader, follower)).IsDone, Is.False);
+        Assert.That((await FreezeAndThawAsync(leader, follower)).IsDone);
+    });
+
+    [Test]
+    public void Thaw_WhenNoEarlierCallerCanThaw_Succeeds([Values] bool isWithdrawn) =>
+        Run(async (_, leader, follower) =>
+        {
+            Assert.That((await follower.ChangeAsync(AdminKind.Freeze, 5)).IsDone);
+            if (isWithdrawn)
+                await follower.Node.Changes.EndFreezeAsync(isWithdrawn);
+            Assert.That(await follower.CreateAsync("after"), Is.Not.Zero);
+            if (!isWithdrawn)
+                Assert.That((await follower.ChangeAsync(AdminKind.Thaw)).Text, Does.Contain("not frozen"));
+            Assert.That((await FreezeAndThawAsync(follower, leader)).IsDone);
+            Assert.That((await FreezeAndThawAsync(follower, follower)).IsDone);
+        });
+
+    [Test]
     public void Mount_DuringAFreeze_SaysWhyItWaits() => Run(static async (cluster, leader, _) =>
     {
         string reason = "";
@@ -268,6 +314,13 @@ internal sealed class OnlineChangeTests
         Assert.That((await follower.ChangeAsync(AdminKind.AddVoter, NewAddress)).IsDone);
         Assert.That((await follower.Node.FindLeaderAsync(None))?.Rid, Is.EqualTo(leader.Node.Rid));
     });
+
+    private static async Task<AdminMessage> FreezeAndThawAsync(SimMember freezing, SimMember thawing)
+    {
+        var frozen = await freezing.Node.Changes.RequestWithRetriesAsync(new(AdminKind.Freeze, 180), None);
+        Assert.That(frozen.IsDone, frozen.Text);
+        return await thawing.ChangeAsync(AdminKind.Thaw);
+    }
 
     private static void Run(Func<SimCluster, SimMember, SimMember, Task> test)
     {
