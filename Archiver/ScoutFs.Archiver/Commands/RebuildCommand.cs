@@ -38,14 +38,26 @@ internal static class RebuildCommand
             + "[default: the latest]"));
         var join = command.AddFlag(
             "--join", "Take a share of a rebuild that is running on another node of the volume.");
+        var recreate = command.AddFlag(
+            "--recreate-missing", "When resuming, also create files that may have been deleted since.");
         return command.WithSession(
-            (session, parse, end) =>
-                RunAsync(session, parse.GetValue(lost), TimeOption.Read(parse, at), parse.GetValue(join), end),
+            (session, parse, end) => RunAsync(
+                session,
+                parse.GetValue(lost),
+                TimeOption.Read(parse, at),
+                parse.GetValue(join),
+                parse.GetValue(recreate),
+                end),
             into);
     }
 
     private static async Task<int> RunAsync(
-        ArchiverSession session, string? lost, long? at, bool isJoining, CancellationToken cancellationToken)
+        ArchiverSession session,
+        string? lost,
+        long? at,
+        bool isJoining,
+        bool recreatesMissing,
+        CancellationToken cancellationToken)
     {
         await session.Volume.RequireAtomicCreationAsync(cancellationToken);
         await session.CombineStoresAsync(cancellationToken);
@@ -68,6 +80,7 @@ internal static class RebuildCommand
                     rebuild = new VolumeRebuild(session.Volume, store, message => report(NameText.Escape(message)))
                     {
                         IsJoining = isJoining,
+                        RecreatesMissing = recreatesMissing,
                         Progress = progress,
                     };
                     return rebuild.RunAsync(

@@ -53,6 +53,8 @@ internal sealed class InodeRebuild(
         var names = new List<FileName>();
         foreach (var link in held.DefaultIfEmpty())
             names.Add(await tree.FindPlaceAsync(record, link, cancellationToken));
+        foreach (var (link, name) in held.Zip(names))
+            await tree.Finished.RequireUnremovedAsync(name, record, () => tree.PathOf(link), cancellationToken);
         var made = await tree.Twins.CreateAsync(record, names, cancellationToken);
         var (progress, damage, taken) = made.IsNew
             ? (RestoreProgress.Created, made.Damage, [])
@@ -113,14 +115,26 @@ internal sealed class InodeRebuild(
 
         try
         {
-            _ = await restorer.CompleteAsync(made!.Value, directory, hasSize: false, cancellationToken);
+            if (await tree.Finished.FindAsync(made!.Value, directory, cancellationToken) is not { } found)
+            {
+                await restorer.FinishDirectoryAsync(made.Value, directory, cancellationToken);
+                return;
+            }
+
+            if ((found.Uid, found.Gid, found.Mode) != (directory.Uid, directory.Gid, directory.Mode))
+                report($"{Path()}: {InodeRestorer.TouchedWarning}");
+
+            // This run has created a file there that the volume had refused.
+            if (found.Mtime != directory.Mtime && !tree.Finished.HasChanged(found.Ino))
+                await restorer.RestoreTimesAsync(found, directory, cancellationToken);
         }
         catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
         {
             result.Fail();
             _isRepeatable = true;
-            string path = directory.Links is [var link, ..] ? tree.PathOf(link) : "/";
-            report($"Directory {directory.Ino} of the lost volume, {path}: {exception.Message}");
+            report($"Directory {directory.Ino} of the lost volume, {Path()}: {exception.Message}");
         }
+
+        string Path() => directory.Links is [var link, ..] ? tree.PathOf(link) : "/";
     }
 }

@@ -116,6 +116,19 @@ internal sealed class InodeRestorer(IArchiveVolume volume, ContentsArchive conte
         }
     }
 
+    /// <summary>Completes a directory, and sets its creation time last: see <see cref="FinishedDirectories"/>.
+    /// </summary>
+    public async Task FinishDirectoryAsync(ulong ino, InodeRecord record, CancellationToken cancellationToken)
+    {
+        _ = await CompleteAsync(ino, record, hasSize: true, cancellationToken);
+        await volume.RestoreAsync(ino, record, cancellationToken);
+    }
+
+    /// <summary>Gives an inode the atime and mtime of a record, and keeps its owner and mode.</summary>
+    public Task RestoreTimesAsync(InodeState inode, InodeRecord record, CancellationToken cancellationToken) =>
+        volume.SetAttributesAsync(
+            inode.Ino, record with { Uid = inode.Uid, Gid = inode.Gid, Mode = inode.Mode }, cancellationToken);
+
     /// <summary>Gives the file that <see cref="CreateAsync"/> has found what it lacks, unless it has other data.
     /// </summary>
     /// <remarks>A tag proves nothing here, because a running archiver also tags unfinished files.</remarks>

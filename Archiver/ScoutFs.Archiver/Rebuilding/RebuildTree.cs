@@ -47,6 +47,9 @@ internal sealed class RebuildTree(
     /// <summary>Creates the inodes.</summary>
     public CaseTwins Twins { get; } = new(volume, restorer);
 
+    /// <summary>What an earlier run has finished.</summary>
+    public FinishedDirectories Finished { get; init; } = new(volume, report);
+
     /// <summary>Reads the state of all inodes, in up to three passes.</summary>
     /// <param name="states">One record of each inode, ascending.</param>
     /// <param name="see">Receives each of them once.</param>
@@ -71,6 +74,8 @@ internal sealed class RebuildTree(
         }
 
         Directories.Seal();
+        if (Directories.Find(RootIno) is { } root)
+            await Finished.InspectAsync(RootIno, root, cancellationToken);
         Names.SeeSorted(hashes.Read(), cancellationToken);
         if (Names.AnyContested)
         {
@@ -107,7 +112,11 @@ internal sealed class RebuildTree(
                 && FindMade(link.Directory) is { } above
                     ? new FileName(above, RecordText.Decode(link.Name))
                     : await FindLostPlaceAsync(next, cancellationToken);
+            await Finished.RequireUnremovedAsync(
+                new(parent, name), next, () => PathOf(next.Links[0]), cancellationToken);
             var (made, isNew, _) = await CreateDirectoryAsync(parent, name, next, cancellationToken);
+            if (!isNew)
+                await Finished.InspectAsync(made, next, cancellationToken);
             Directories.SetMade(next.Ino, made);
             await PlaceTwinsInAsync(next.Ino, made, cancellationToken);
             if (isNew)
@@ -174,10 +183,11 @@ internal sealed class RebuildTree(
         return chain;
     }
 
+    // In a directory that has changed, each name is checked when its inode is created.
     private Task PlaceTwinsInAsync(ulong directory, ulong made, CancellationToken cancellation) => Twins.PlaceAsync(
         directory,
         made,
-        record => FindMade(record.Ino) is null ? record : null,
+        record => FindMade(record.Ino) is null && !Finished.HasChanged(made) ? record : null,
         (link, notice) => report($"{PathOf(link)}: {notice}"),
         cancellation);
 

@@ -30,6 +30,9 @@ internal sealed class VolumeRebuild(IArchiveVolume volume, ArchiveView store, Ac
     /// <summary>It only creates files for a rebuild that another node runs and finishes.</summary>
     public bool IsJoining { get; init; }
 
+    /// <inheritdoc cref="FinishedDirectories.RecreatesMissing"/>
+    public bool RecreatesMissing { get; init; }
+
     /// <summary>The least number of inodes between two checkpoints.</summary>
     public int SliceInodes { get; init; } = 10_000;
 
@@ -139,7 +142,12 @@ internal sealed class VolumeRebuild(IArchiveVolume volume, ArchiveView store, Ac
         using var plan = new RebuildPlan(fsid, SliceInodes);
         var contents = new ContentsArchive(volume, store, readsBack: false);
         var restorer = new InodeRestorer(volume, contents);
-        using var tree = new RebuildTree(volume, restorer, Result, report);
+        var finished = new FinishedDirectories(volume, report)
+        {
+            IsRepeat = await RebuildMark.FindOriginAsync(volume, end) is not null,
+            RecreatesMissing = RecreatesMissing,
+        };
+        using var tree = new RebuildTree(volume, restorer, Result, report) { Finished = finished };
         await tree.ReadAsync(states, plan.Add, end);
         var inodes = new InodeRebuild(restorer, contents, tree, Result, report);
         var options = new ParallelOptions { MaxDegreeOfParallelism = parallelCount, CancellationToken = end };

@@ -128,6 +128,36 @@ internal sealed class VolumeRebuildTests
     }
 
     [Test]
+    public async Task Repeat_AfterADirectoryGotAnotherModeAndAcl_KeepsThem()
+    {
+        await RebuildWithoutOneFileAsync();
+        await Volume.SetXattrAsync(1, InodeRestorer.AccessAcl, Data, None);
+        Volume.SetMode(1, 0x41c8);
+
+        Assert.That((await RebuildAsync()).MadeCount, Is.EqualTo(1));
+
+        var root = (await Volume.FindInodeAsync(1, None))!;
+        Assert.That((root.Mode, root.Mtime.Seconds), Is.EqualTo((0x41c8U, 500L)));
+        Assert.That(Volume.Xattrs.Keys, Does.Contain((1UL, InodeRestorer.AccessAcl)));
+    }
+
+    [Test]
+    public async Task Repeat_AfterAFileWasDeleted_BringsItBackOnlyOnRequest()
+    {
+        await RebuildWithoutOneFileAsync();
+        Volume.Delete(await Volume.FindEntryAsync(1, "file", None));
+        await Volume.SetAttributesAsync(1, new() { Ino = 1, Time = 0, Mode = 0x41ed, Mtime = new(9000, 0) }, None);
+
+        await Assert.ThatAsync(RebuildAsync, Throws.Exception.With.Message.Contain("--recreate-missing"));
+        Assert.That(Volume.Inodes, Is.Empty);
+
+        var rebuild = new VolumeRebuild(Volume, _lost.Store, _said.Add) { RecreatesMissing = true };
+        await rebuild.RunAsync(SimulatedVolume.Fsid, Number, long.MaxValue, parallelCount: 1, None);
+        Assert.That(rebuild.Result.MadeCount, Is.EqualTo(2));
+        Assert.That(_said, Has.One.StartsWith("file is created, but may have been deleted"));
+    }
+
+    [Test]
     public async Task Rebuild_OfAnExcludedFile_CountsItEachTime()
     {
         _lost.Archive = _lost.Archive with { Exclude = ["file"] };
@@ -174,6 +204,18 @@ internal sealed class VolumeRebuildTests
         Assert.That(
             unarchived.Describe(["file"]).Single().Message,
             Does.Contain(isDamaged ? "from before the damage" : "missing or outdated"));
+    }
+
+    private async Task RebuildWithoutOneFileAsync()
+    {
+        _lost.Volume.Write(11, "refused", Data);
+        _lost.Volume.SetRoot(new() { Ino = 1, Time = 0, Mtime = new(500, 0), Crtime = new(400, 0) });
+        _lost.Volume.TouchRoot();
+        await _lost.ArchiveAsync();
+        Volume.Creating = (_, name) =>
+            name == "refused" ? throw new VolumeCallException(VolumeFault.Refused, "No space.") : Task.CompletedTask;
+        Assert.That((await RebuildAsync()).FaultCount, Is.EqualTo(1));
+        Volume.Creating = (_, _) => Task.CompletedTask;
     }
 
     private async Task AssertCompleteAsync()
