@@ -134,7 +134,8 @@ internal static class VolumePutCommand
         }
     }
 
-    private static byte[] TemporaryName(byte[] name)
+    /// <summary>Returns a unique name for a file that will be renamed to <paramref name="name"/>.</summary>
+    internal static byte[] TemporaryName(byte[] name)
     {
         byte[] random = System.Text.Encoding.ASCII.GetBytes(Guid.NewGuid().ToString("N"));
         int kept = Math.Min(name.Length, Volume.Format.FormatConstants.MaxNameBytes - random.Length - 6);

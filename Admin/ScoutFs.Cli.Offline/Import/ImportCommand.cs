@@ -38,8 +38,9 @@ internal static class ImportCommand
                 + "holes and hard links are not preserved, and files are owned by root.",
                 "If the volume has a file with the same name, size and mtime, its data is not copied again. Its mode, "
                 + "owner and extended attributes are updated, but no scoutfs.* attribute is removed. Other files of "
-                + "the same name are replaced, and nothing else is removed. Paths that fail are reported, the import "
-                + "continues, and the exit code is 1. A full or isolated volume stops the import.",
+                + "the same name are replaced once the new copy is complete, which needs space for both. Nothing else "
+                + "is removed. Paths that fail are reported, the import continues, and the exit code is 1. A full or "
+                + "isolated volume stops the import.",
                 "--dry-run opens the volume read-only, so it also works on disks that are in use.",
                 VolumeMountOperands.MountNote,
             },

@@ -353,9 +353,11 @@ internal sealed class ImportCopier
             return ino;
         }
 
-        await RemoveExistingAsync(frame.Ino, job.Name, found, stop);
+        byte[] firstName = ChooseFirstName(job.Name, found);
         frame.HasChanges = true;
-        await _target.LinkAsync(ino, frame.Ino, job.Name, stop);
+        await _target.LinkAsync(ino, frame.Ino, firstName, stop);
+        if (found is not null)
+            await ReplaceAsync(frame.Ino, firstName, job.Name, stop);
         _summary.AddLink(found is not null);
         return ino;
     }
@@ -382,11 +384,10 @@ internal sealed class ImportCopier
             return old.Ino;
         }
 
-        // Open the source first, so that an unreadable file never replaces an existing one.
         using var file = node.Type == FileMode.Regular ? folder.OpenFile(name) : null;
-        await RemoveExistingAsync(directory, newName, found, stop);
+        byte[] firstName = ChooseFirstName(newName, found);
         frame?.HasChanges = true;
-        ulong ino = await _target.CreateAsync(directory, newName, node, linkTarget, stop);
+        ulong ino = await _target.CreateAsync(directory, firstName, node, linkTarget, stop);
         try
         {
             ulong copiedBytes = file is null ? 0 : await WriteAsync(file, ino, node, buffer, stop);
@@ -398,16 +399,19 @@ internal sealed class ImportCopier
             {
                 throw new ImportException(
                     FsError.Stale,
-                    $"{folder.ShownPath}/{NameText.Printable(name)} changed while it was read, so its copy may be "
-                    + "inconsistent. Run the command again when the file is no longer being written.");
+                    $"{folder.ShownPath}/{NameText.Printable(name)} changed while it was read, so "
+                    + (found is null ? "its copy may be inconsistent" : "the volume keeps the earlier version")
+                    + ". Run the command again when the file is no longer being written.");
             }
         }
-        catch (Exception failure) when (failure is not ImportException { Error: FsError.Stale })
+        catch (Exception failure) when (found is not null || failure is not ImportException { Error: FsError.Stale })
         {
-            await AbandonAsync(directory, newName);
+            await AbandonAsync(directory, firstName);
             throw;
         }
 
+        if (found is not null)
+            await ReplaceAsync(directory, firstName, newName, stop);
         _summary.AddCreated(node.Type, found is not null);
         return ino;
     }
@@ -482,14 +486,27 @@ internal sealed class ImportCopier
         };
     }
 
-    private async ValueTask RemoveExistingAsync(
-        ulong directory, byte[] name, (ulong Ino, InodeItem Inode)? found, CancellationToken stop)
+    // A replacement has a temporary name until it is complete, so that a failure keeps the old file.
+    private static byte[] ChooseFirstName(byte[] name, (ulong Ino, InodeItem Inode)? found)
     {
         if (found is not { } old)
-            return;
-        if ((old.Inode.Mode & FileMode.TypeMask) == FileMode.Directory)
-            throw Conflict("not a directory", "a directory");
-        await _target.UnlinkAsync(directory, name, stop);
+            return name;
+        return (old.Inode.Mode & FileMode.TypeMask) == FileMode.Directory
+            ? throw Conflict("not a directory", "a directory")
+            : VolumePutCommand.TemporaryName(name);
+    }
+
+    private async ValueTask ReplaceAsync(ulong directory, byte[] temporaryName, byte[] name, CancellationToken stop)
+    {
+        try
+        {
+            await _target.RenameAsync(directory, temporaryName, name, stop);
+        }
+        catch
+        {
+            await AbandonAsync(directory, temporaryName);
+            throw;
+        }
     }
 
     // Removes a partial file, even after cancellation.

@@ -53,6 +53,10 @@ internal abstract class ImportTarget : IPathNodes
     public abstract ValueTask LinkAsync(
         ulong ino, ulong directory, byte[] name, CancellationToken cancellationToken);
 
+    /// <summary>Renames an entry within its directory, and atomically replaces any that has the new name.</summary>
+    public abstract ValueTask RenameAsync(
+        ulong directory, byte[] oldName, byte[] newName, CancellationToken cancellationToken);
+
     /// <summary>Unlinks a non-directory.</summary>
     public abstract ValueTask UnlinkAsync(ulong directory, byte[] name, CancellationToken cancellationToken);
 

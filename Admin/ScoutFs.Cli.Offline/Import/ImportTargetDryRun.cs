@@ -46,6 +46,10 @@ internal sealed class ImportTargetDryRun(VolumeReader reader) : ImportTarget
         ulong ino, ulong directory, byte[] name, CancellationToken cancellationToken) => default;
 
     /// <inheritdoc/>
+    public override ValueTask RenameAsync(
+        ulong directory, byte[] oldName, byte[] newName, CancellationToken cancellationToken) => default;
+
+    /// <inheritdoc/>
     public override ValueTask UnlinkAsync(ulong directory, byte[] name, CancellationToken cancellationToken) =>
         default;
 

@@ -55,6 +55,13 @@ internal sealed class ImportTargetMounted(VolumeMount mount) : ImportTarget
     }
 
     /// <inheritdoc/>
+    public override async ValueTask RenameAsync(
+        ulong directory, byte[] oldName, byte[] newName, CancellationToken cancellationToken) =>
+        mount.Require(
+            await mount.Fs.RenameAsync(directory, oldName, directory, newName, isNoReplace: false, cancellationToken),
+            $"replace {NameText.Printable(newName)}");
+
+    /// <inheritdoc/>
     public override async ValueTask UnlinkAsync(
         ulong directory, byte[] name, CancellationToken cancellationToken) =>
         mount.Require(

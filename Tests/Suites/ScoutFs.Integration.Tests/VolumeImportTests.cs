@@ -127,6 +127,55 @@ internal sealed class VolumeImportTests
     }
 
     [Test]
+    public async Task Import_ReplacementDoesNotFit_KeepsTheOldFile()
+    {
+        _images.Dispose();
+        _images = CliImages.Empty(dataBytes: 64 << 20);
+        _ = (await CliRun.RunAsync("mkfs", "-A", "-Q", "0,10.0.0.1,5000", _images.Meta, _images.Data)).Expect(0);
+        string file = await ImportOldFileAsync();
+        await File.WriteAllBytesAsync(file, Enumerable.Repeat((byte)1, 65 << 20).ToArray());
+
+        Assert.That((await ImportAsync(file, "/f")).Expect(1).Error, Does.Contain("no space is left"));
+        await ExpectOnlyOldFileAsync();
+    }
+
+    [Test]
+    public async Task Import_ReplacementChangesWhileItIsRead_KeepsTheOldFile()
+    {
+        string file = await ImportOldFileAsync();
+        await File.WriteAllTextAsync(file, "newer");
+        await using var error = new StringWriter();
+        var console = new CliConsole(Stream.Null, error, false, false, new TouchingTime(file));
+
+        string[] words = ["volume", "import", file, _images.Meta, _images.Data, "/f"];
+        Assert.That(await Program.RunAsync(words, console, CancellationToken.None), Is.EqualTo(1));
+        await ExpectOnlyOldFileAsync();
+        Assert.That(error.ToString(), Does.Contain("keeps the earlier version"));
+    }
+
+    [Test]
+    public async Task Import_HardLinksOverOtherFiles_ReplacesThem()
+    {
+        string tree = _images.InDirectory("tree");
+        using (var target = ExportTarget.Open(tree))
+        {
+            target.EnterDirectory([], isTop: true);
+            target.CloseNode();
+            target.CreateFile("f"u8, 5);
+            target.Write("newer"u8, 0);
+            target.CloseNode();
+            Assert.That(target.TryLink("/f"u8, "g"u8), Is.True);
+        }
+
+        _ = (await ImportAsync(await ImportOldFileAsync(), "/g")).Expect(0);
+        _ = (await ImportAsync(tree, "/")).Expect(0);
+        Assert.That((await RunAsync("ls", "/")).OutputLines, Is.EquivalentTo(new[] { "f", "g" }));
+        Assert.That((await RunAsync("cat", "/g")).Output, Is.EqualTo("newer"));
+        Assert.That((await RunAsync("stat", "/f")).Output, Does.Match("Links: +2\n"));
+        await ExpectCleanAsync(_images);
+    }
+
+    [Test]
     public async Task Import_DryRun_CountsAndChangesNothing()
     {
         string tree = _images.InDirectory("tree");
@@ -418,6 +467,21 @@ internal sealed class VolumeImportTests
     private Task<CliRun> ImportAsync(string tree, string place, params string[] options) =>
         CliRun.RunAsync(["volume", "import", .. options, tree, _images.Meta, _images.Data, place]);
 
+    private async Task<string> ImportOldFileAsync()
+    {
+        string file = _images.InDirectory("file");
+        await File.WriteAllTextAsync(file, "old");
+        _ = (await ImportAsync(file, "/f")).Expect(0);
+        return file;
+    }
+
+    private async Task ExpectOnlyOldFileAsync()
+    {
+        Assert.That((await RunAsync("ls", "/")).OutputLines, Is.EqualTo(new[] { "f" }));
+        Assert.That((await RunAsync("cat", "/f")).Output, Is.EqualTo("old"));
+        await ExpectCleanAsync(_images);
+    }
+
     // Options come before META.
     private Task<CliRun> RunAsync(string command, params string[] words) =>
         CliRun.RunAsync(
@@ -461,5 +525,17 @@ internal sealed class VolumeImportTests
         }
 
         return Convert.ToHexStringLower(hash.GetHashAndReset());
+    }
+
+    /// <summary>Changes a file's mtime whenever the volume reads the date, as it does for every change.</summary>
+    private sealed class TouchingTime(string path) : TimeProvider
+    {
+        private long _seconds;
+
+        public override DateTimeOffset GetUtcNow()
+        {
+            File.SetLastWriteTimeUtc(path, DateTime.UnixEpoch.AddSeconds(Interlocked.Increment(ref _seconds)));
+            return base.GetUtcNow();
+        }
     }
 }
