@@ -57,12 +57,12 @@ internal static class PrepareEmptyDataDeviceCommand
         CliConsole console, string metaPath, string? dataPath, CancellationToken cancellationToken)
     {
         await using var meta = await CliDevices.OpenForReadingAsync(metaPath, cancellationToken);
-        IBlockDevice? data = dataPath is null
+        await using var data = dataPath is null
             ? null
             : await CliDevices.OpenForReadingAsync(dataPath, cancellationToken);
         var problems = await VolumeEdits.CheckForEmptyDataDeviceAsync(meta, data, cancellationToken);
         if (data is not null)
-            await data.DisposeAsync();
+            await RequireSameCopyAsync(meta, data, cancellationToken);
         foreach (var problem in problems)
             console.Note(problem.Message);
         if (problems.Count == 0)
@@ -74,6 +74,19 @@ internal static class PrepareEmptyDataDeviceCommand
         throw new VolumeException(
             problems[0].Error == FsError.None ? FsError.Invalid : problems[0].Error,
             "Errors were found that must be addressed before a new empty data device could be prepared and used.");
+    }
+
+    // Metadata says nothing about the files on the data device of another copy. Preparing that device would also void
+    // the stamp that keeps the two from being mounted together.
+    private static async Task RequireSameCopyAsync(
+        IBlockDevice meta, IBlockDevice data, CancellationToken cancellationToken)
+    {
+        if (await CliDevices.FindCopyMismatchAsync(meta, data, cancellationToken) is { Length: > 0 } mismatch)
+        {
+            throw new VolumeException(
+                FsError.Invalid,
+                $"{mismatch} If no data on {data.Name} is needed, write zeros over its first MiB to reuse it.");
+        }
     }
 
     // The volume's own data device may be prepared again, because the checks ensure that it holds no file data.
@@ -89,7 +102,10 @@ internal static class PrepareEmptyDataDeviceCommand
             var super = await OfflineVolume.ReadSuperAsync(meta, isMeta: true, buffer, cancellationToken);
             var old = await OfflineVolume.ReadSuperAsync(data, isMeta: false, buffer, cancellationToken);
             if (OfflineVolume.FormatUuid(super) == OfflineVolume.FormatUuid(old))
+            {
+                await RequireSameCopyAsync(meta, data, cancellationToken);
                 return;
+            }
         }
 
         throw new VolumeException(

@@ -79,6 +79,52 @@ internal sealed class CliCopyMismatchTests
         Assert.That(repair.Expect(isOlder ? 1 : 0).Output.Contains("not copies of the same"), Is.EqualTo(isOlder));
     }
 
+    [Test]
+    public async Task PrepareEmptyDataDevice_OlderMetadataAndTheCurrentData_Refuses([Values] bool wasMounted)
+    {
+        using var images = await CliImages.FormattedAsync();
+        if (wasMounted)
+            _ = (await CliRun.RunAsync("volume", "mkdir", images.Meta, images.Data, "/d")).Expect(0);
+        string older = images.InDirectory("older");
+        await CopySparseAsync(images.Meta, older);
+        await PutAsync(images, "/first");
+        byte[] head = await CliImages.HeadAsync(images.Data);
+
+        var run = await CliRun.RunAsync("prepare-empty-data-device", older, images.Data);
+        var check = await CliRun.RunAsync("prepare-empty-data-device", "--check", older, images.Data);
+
+        Assert.That(run.Expect(1).Error, Does.Contain($"{older} is an older copy"));
+        Assert.That(check.Expect(1).Error, Does.Contain($"{older} is an older copy"));
+        Assert.That(await CliImages.HeadAsync(images.Data), Is.EqualTo(head));
+    }
+
+    [Test]
+    public async Task PrepareEmptyDataDevice_UsedVolume_TakesItsOwnANewAndAnErasedDevice()
+    {
+        using var images = await CliImages.FormattedAsync();
+        string other = images.InDirectory("other");
+        CliImages.SetLength(other, 16L << 30);
+        _ = (await CliRun.RunAsync("volume", "mkdir", images.Meta, images.Data, "/d")).Expect(0);
+
+        await ReplaceAsync(images.Data);
+        await ReplaceAsync(other);
+        await ReplaceAsync(other);
+
+        // Stamps cannot tell the retired device from that of a clone which is in use.
+        var retired = await CliRun.RunAsync("prepare-empty-data-device", images.Meta, images.Data);
+        Assert.That(retired.Expect(1).Error, Does.Contain("write zeros over its first MiB"));
+        CliImages.Write(images.Data, 0, new byte[1 << 20]);
+        await ReplaceAsync(images.Data);
+
+        async Task ReplaceAsync(string data)
+        {
+            _ = (await CliRun.RunAsync("prepare-empty-data-device", "--check", images.Meta, data)).Expect(0);
+            _ = (await CliRun.RunAsync("prepare-empty-data-device", images.Meta, data)).Expect(0);
+            _ = (await CliRun.RunAsync("prepare-empty-data-device", images.Meta, data)).Expect(0);
+            _ = (await CliRun.RunAsync("volume", "mkdir", images.Meta, data, $"/{Guid.NewGuid()}")).Expect(0);
+        }
+    }
+
     private static async Task RollBackAsync(CliImages images, string device)
     {
         await PutAsync(images, "/first");
