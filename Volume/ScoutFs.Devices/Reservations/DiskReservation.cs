@@ -243,8 +243,10 @@ public sealed partial class DiskReservation : IDisposable
                 ulong found = keys.FirstOrDefault(gone.MayWriteBy);
                 if (!answer.IsHeld || found == 0)
                     return answer;
+
+                // The disk may remove the key even if its reply is lost, and the retry then finds nothing to fence.
+                _hasFenced = true;
                 var reply = Preempt(found);
-                _hasFenced |= reply.Outcome == ScsiOutcome.Done;
                 if (reply.Outcome is not (ScsiOutcome.Done or ScsiOutcome.Conflict))
                     return Evaluate(reply, "failed to remove a registration");
 

@@ -176,6 +176,19 @@ internal sealed class DiskReservationTests
     }
 
     [Test]
+    public void Leave_AfterAFenceWhoseReplyWasLost_KeepsTheFencedHostOut()
+    {
+        var a = new DiskReservation("disk", [new PreemptReplyLosingPath(_disk.Connect("a"))], A);
+        Assert.That(a.Register().IsHeld, Is.True);
+        _ = Join("b", B);
+        Assert.That(a.Fence(B).State, Is.EqualTo(ReservationState.Failed));
+        Assert.That(a.Fence(B).IsHeld && a.Leave().IsHeld, Is.True);
+
+        Assert.That(_disk.Keys, Is.EqualTo(new[] { DiskReservation.KeptKey }));
+        Assert.That(_disk.TakesWriteFrom("b"), Is.False);
+    }
+
+    [Test]
     public void Leave_AfterAFailedMountOfAnotherHost_AddsNoFencersKey()
     {
         LeaveAfterFencingB();
@@ -455,6 +468,19 @@ internal sealed class DiskReservationTests
     {
         int failing = _disk.CountCommands + command;
         _disk.Before = number => _ = number == failing ? _disk.Broken.Add(way) : _disk.Broken.Remove(way);
+    }
+
+    private sealed class PreemptReplyLosingPath(IScsiPath path) : IScsiPath
+    {
+        public string Name => path.Name;
+
+        public ScsiReply Execute(ReadOnlySpan<byte> command, ReadOnlySpan<byte> parameters, Span<byte> answer)
+        {
+            var reply = path.Execute(command, parameters, answer);
+            return command is [0x5f, 4 or 5, ..] ? new ScsiReply(ScsiOutcome.Failed, Text: "timeout") : reply;
+        }
+
+        public void Dispose() => path.Dispose();
     }
 
     private sealed class MiscountingPath(IScsiPath path) : IScsiPath
