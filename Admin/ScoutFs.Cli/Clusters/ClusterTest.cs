@@ -88,14 +88,19 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
                 .FirstOrDefault(node => node.Status is { } status
                     && (status.Fsid == super.Header.Fsid || status.MountPoint == MountPoint));
             _isMounted = _node is not null;
-            var stored = await ClusterSettings.ReadAsync(meta, cancellationToken);
+            var security = await SecuritySettings.ReadAsync(meta, cancellationToken);
+            var stored = ClusterSettings.From(security);
             string[] options =
                 [.. ClusterSettings.Split(stored.ToString()), .. files is null ? [] : FindOwnOptions(), .. Options];
             var fencing = new FencingTest(StateDirectory.ConfigurationFile, options);
             await CheckDisksAsync(meta, data, slots, fencing.Method);
             CheckStorageTimeout(options);
             if (files is not null)
-                CheckCertificates(files, super.Header.Fsid, AreLocal(slots));
+            {
+                CheckCertificates(
+                    files, super.Header.Fsid, AreLocal(slots), new(security.Revoked), FindVoterAddress(slots, options));
+            }
+
             await CheckSlotsAsync(meta, super, slots, cancellationToken);
             if (await LinuxLeaderSpace.FindShortageAsync(meta, cancellationToken) is { Length: > 0 } shortage)
                 Warn("linux", metaPath, shortage);
@@ -112,6 +117,16 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
 
     private static bool AreLocal(IReadOnlyList<QuorumSlot> slots) =>
         slots.All(static slot => PeerAddresses.IsLoopback(slot));
+
+    // The address of the slot that a mount with these options takes; null: none.
+    private static string? FindVoterAddress(IReadOnlyList<QuorumSlot> slots, IReadOnlyList<string> options)
+    {
+        var own = HostAddresses.All();
+        bool isChosen = int.TryParse(
+            ClusterSettings.ValueOf(options, "quorum_slot_nr"), CultureInfo.InvariantCulture, out int nr);
+        QuorumSlot[] taken = [.. slots.Where(slot => isChosen ? slot.Nr == nr : own.Contains(slot.AddressText))];
+        return taken is [var only] ? only.AddressText : null;
+    }
 
     private bool IsHere(QuorumSlot slot) => OwnSlots?.Contains(slot)
         ?? (PeerAddresses.IsLoopback(slot) || HostAddresses.All().Contains(slot.AddressText));
@@ -250,14 +265,18 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
             Warn(check, path, "Not verified: that the disk supports APTPL. Test again once the volume is mounted.");
     }
 
-    private void CheckCertificates(NodeCertificateFiles given, ulong fsid, bool isLocal)
+    private void CheckCertificates(
+        NodeCertificateFiles given, ulong fsid, bool isLocal, RevokedHosts revoked, string? voterAddress)
     {
         const string check = "certificate";
         try
         {
             given = given.WithDefaults(CertificateFolder.OfVolume(StateDirectory.ConfigurationFile, fsid));
             using var credentials = given.Load(fsid);
-            if (credentials is { Warning.Length: > 0 })
+            credentials?.Revoked = revoked;
+            if (credentials?.FaultOf(credentials.Certificate, voterAddress) is { } fault)
+                Add(check, given.Certificate!, fault, "");
+            else if (credentials is { Warning.Length: > 0 })
                 Warn(check, given.Certificate!, credentials.Warning);
             else if (credentials is not null)
                 Good(check, given.Certificate!, "The certificate is valid for this volume.");

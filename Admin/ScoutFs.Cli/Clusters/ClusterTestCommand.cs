@@ -20,7 +20,8 @@ internal static class ClusterTestCommand
         var key = FileOption("--key", "Private key of that certificate, if it is in a separate file.");
         var options = MountCommand.OptionsOption();
         options.Description = "Mount options, as for \"mount\". The test uses cluster_ca, cluster_certificate, "
-            + "cluster_key, fence, fence_program, fence_redfish, fence_timeout_s and storage_timeout_ms.";
+            + "cluster_key, fence, fence_program, fence_redfish, fence_timeout_s, quorum_slot_nr and "
+            + "storage_timeout_ms.";
         var json = CliJson.Option("Print a JSON array.");
         var meta = CliArguments.Meta();
         var data = CliArguments.Data();

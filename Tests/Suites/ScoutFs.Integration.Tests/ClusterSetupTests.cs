@@ -13,6 +13,7 @@ using ScoutFs.Cli.Mounts;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Runtime.Security;
+using ScoutFs.Platform.Text;
 using ScoutFs.Testing;
 using ScoutFs.Testing.Time;
 using ScoutFs.Volume.Blocks;
@@ -245,6 +246,32 @@ internal sealed class ClusterSetupTests
     }
 
     [Test]
+    public async Task Test_RevokedHost_Fails()
+    {
+        _ = (await _first.InitAsync(_nodes, "-A", Slot0, NoService)).Expect(0);
+        string[] test = await CreateTestCommandAsync("127.0.0.1");
+        _ = (await CliRun.RunAsync([.. test, Slot0])).Expect(0);
+        _ = (await CliRun.RunAsync("volume", "setxattr", _images.Meta, _images.Data, "/", SettingNames.Revoked, "n1"))
+            .Expect(0);
+
+        Assert.That((await CliRun.RunAsync([.. test, Slot0])).Expect(1).Output, Does.Contain("is revoked"));
+    }
+
+    [Test]
+    public async Task Test_CertificateForAnotherAddress_FailsOnlyForAVoter([Values] bool isOnlySlot)
+    {
+        string nodes = isOnlySlot ? _nodes.Split(',')[0] : _nodes;
+        _ = (await _first.InitAsync(nodes, "-A", Slot0, NoService)).Expect(0);
+        string[] test = await CreateTestCommandAsync("127.0.0.2");
+
+        Assert.That(
+            (await CliRun.RunAsync([.. test, Slot0])).Expect(1).Output, Does.Contain("is not for address 127.0.0.1"));
+
+        // Without the option, a node takes a slot only if exactly one has an address of its host.
+        _ = (await CliRun.RunAsync(test)).Expect(isOnlySlot ? 1 : 0);
+    }
+
+    [Test]
     public async Task Mount_WithoutAMajorityOrATerminal_SaysWhatItWaitsFor()
     {
         _ = (await _first.InitAsync(_nodes, "-A", Slot0, NoService)).Expect(0);
@@ -261,6 +288,15 @@ internal sealed class ClusterSetupTests
             ["mount", "-o", options, _images.Meta, _images.Data, _first.MountPoint], console, stop.Token);
         CliSession.DeleteLog(_first.MountPoint);
         Assert.That(error.ToString(), Does.Match("(?m)^Mounting: .*leader"));
+    }
+
+    private async Task<string[]> CreateTestCommandAsync(string address)
+    {
+        string folder = Path.Combine(_first.Folder, "manual");
+        _ = (await CliRun.RunAsync("cert", "authority", folder, _images.Meta)).Expect(0);
+        _ = (await CliRun.RunAsync("cert", "node", folder, "n1", address)).Expect(0);
+        string options = $"cluster_ca={folder}/authority.crt,cluster_certificate={folder}/n1.crt";
+        return ["cluster", "test", _images.Meta, _images.Data, "-o", options];
     }
 
     /// <summary>Cancels a command when it has printed a word.</summary>
