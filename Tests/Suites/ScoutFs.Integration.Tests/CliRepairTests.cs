@@ -74,7 +74,9 @@ internal sealed class CliRepairTests
         Assert.That(
             JsonNode.Parse(run.Output)!["files"]!.AsArray().Single()!.ToJsonString(),
             Is.EqualTo("""{"ino":1,"type":"dir","path":"/","damage":["attributes_lost"]}"""));
-        Assert.That(JsonNode.Parse(run.Output)!["notes"]!.ToJsonString(), Does.Contain("starts a new catalogue"));
+        Assert.That(
+            JsonNode.Parse(run.Output)!["notes"]!.ToJsonString(),
+            Does.Contain("starts a new catalogue").And.Contain("Review the volume settings"));
         Assert.That(await CliImages.HeadAsync(images.Data), Is.EqualTo(head));
     }
 

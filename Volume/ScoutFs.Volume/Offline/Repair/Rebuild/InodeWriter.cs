@@ -158,8 +158,9 @@ internal sealed class InodeWriter(
             && (_file.Damage & (FileDamage.XattrsLost | FileDamage.AttributesLost)) != 0)
         {
             context.Note(
-                "The root directory may have lost its xattrs. An archiver then reports a rollback and starts a new "
-                + "catalogue. To restore files, add --from with the earlier number that it names.");
+                "The root directory may have lost its xattrs. Review the volume settings, such as the revoked hosts, "
+                + "fencing and the ID mapping. An archiver may report a rollback; it then starts a new catalogue. To "
+                + "restore files, add --from with the earlier number that it names.");
         }
     }
 
