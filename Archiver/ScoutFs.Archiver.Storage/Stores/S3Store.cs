@@ -25,8 +25,7 @@ internal sealed class S3Store : IObjectStore
     private const string NoVersions = "The service reports no ETag for HEAD requests, so each release downloads its "
         + "copies again. Let any proxy pass that header.";
 
-    // Each includes the retries of the SDK.
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(2);
+    // Like RequestTimeout, it includes the retries of the SDK.
     private static readonly TimeSpan UploadTimeout = TimeSpan.FromMinutes(30);
 
     private static readonly string[] ColdClasses = ["GLACIER", "DEEP_ARCHIVE", "GLACIER_IR", "INTELLIGENT_TIERING"];
@@ -95,6 +94,9 @@ internal sealed class S3Store : IObjectStore
 
     /// <summary>Counts its requests and bytes.</summary>
     public StoreTraffic Traffic { get; init; } = new();
+
+    /// <summary>The time limit of a request that neither uploads nor waits for a tape.</summary>
+    public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromMinutes(2);
 
     /// <summary>How long a download may be silent before the rest is requested again.</summary>
     public TimeSpan StallTimeout { get; init; } = TimeSpan.FromSeconds(20);
@@ -360,7 +362,7 @@ internal sealed class S3Store : IObjectStore
         };
         try
         {
-            var timeout = _isSlow && StoreKeys.IsOfContents(key) ? UploadTimeout : RequestTimeout;
+            var timeout = _isSlow && ObjectKind.Find(key) is { MayBeCold: true } ? UploadTimeout : RequestTimeout;
             var response = await CallAsync(
                 "read", key, end => _client.GetObjectAsync(request, end), cancellationToken, timeout);
             if (range is not { Start: > 0 } || response.HttpStatusCode == HttpStatusCode.PartialContent)

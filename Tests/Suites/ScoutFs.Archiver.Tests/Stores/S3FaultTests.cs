@@ -28,6 +28,24 @@ internal sealed class S3FaultTests
         Assert.That(await reader.ReadToEndAsync().WaitAsync(Patient), Is.EqualTo("abcdef"));
     }
 
+    [Test]
+    public async Task Download_FromAColdStore_WaitsForTheTape([Values] bool isSegment)
+    {
+        using var server = new ScriptedS3();
+        server.Respond = _ =>
+        {
+            Thread.Sleep(200);
+            return ScriptedS3.Response(200, "abc");
+        };
+        using var store = server.OpenColdStore(requestTimeout: TimeSpan.FromMilliseconds(1));
+        string key = $"{ObjectKind.Data.PrefixOf(1)}0a/1.1";
+        if (isSegment)
+            key = new SegmentManifest(Guid.NewGuid(), 3, 3).SegmentOf(key, 0);
+
+        using var reader = new StreamReader(await store.OpenAsync(key, 0, null, CancellationToken.None));
+        Assert.That(await reader.ReadToEndAsync().WaitAsync(Patient), Is.EqualTo("abc"));
+    }
+
     [TestCase(404, "404 page not found")]
     [TestCase(404, "<Error><Code>NoSuchBucket</Code></Error>")]
     [TestCase(404, "<Error><Code>NoSuchKey</Code></Error>")]

@@ -35,15 +35,22 @@ internal sealed class ScriptedS3 : IDisposable
 
     public ConcurrentQueue<string> Requests { get; } = new();
 
+    private S3Location Place => new(new Uri($"http://{_listener.LocalEndpoint}"), "us-east-1", "bucket", "");
+
     public static string Response(int status, string body, int? length = null, string header = "Server: test") =>
         $"HTTP/1.1 {status} Status\r\n{header}\r\nConnection: close\r\n"
         + $"{LengthHeader} {length ?? body.Length}\r\n\r\n{body}";
 
     public S3Store OpenStore(TimeSpan stallTimeout, AWSCredentials? credentials = null) => new(
-        new S3Location(new Uri($"http://{_listener.LocalEndpoint}"), "us-east-1", "bucket", ""),
-        credentials ?? new BasicAWSCredentials("id", "secret"))
+        Place, credentials ?? new BasicAWSCredentials("id", "secret"))
     {
         StallTimeout = stallTimeout,
+    };
+
+    public S3Store OpenColdStore(TimeSpan requestTimeout) => new(
+        Place, new BasicAWSCredentials("id", "secret"), isSlow: true)
+    {
+        RequestTimeout = requestTimeout,
     };
 
     public void Dispose()
