@@ -374,9 +374,11 @@ internal sealed class ImportCopier
     {
         byte[] linkTarget = node.Type == FileMode.Symlink ? folder.ReadLink(name) : [];
         var found = await _target.FindAsync(directory, newName, stop);
+        node = node.WithAccessOf(found?.Inode);
         if (found is { } old && await IsCopyAsync(old.Ino, old.Inode, node, linkTarget, stop))
         {
-            bool isDifferent = await _xattrs.CopyAsync(old.Ino, old.Inode, folder.ReadXattrs(name), stop);
+            bool isDifferent = !node.HasDefaultAccess
+                && await _xattrs.CopyAsync(old.Ino, old.Inode, folder.ReadXattrs(name), stop);
             isDifferent |= !HasAttributes(old.Inode, node);
             if (isDifferent)
                 await _target.SetAttributesAsync(old.Ino, AttributesOf(node, hasTimes: true), stop);
@@ -392,6 +394,8 @@ internal sealed class ImportCopier
         {
             ulong copiedBytes = file is null ? 0 : await WriteAsync(file, ino, node, buffer, stop);
             var xattrs = file is not null ? file.ReadXattrs() : folder.ReadXattrs(name);
+            if (node.HasDefaultAccess && (found?.Inode.Mode & FileMode.TypeMask) == node.Type)
+                xattrs = await _xattrs.ReadAclsAsync(found!.Value.Ino, stop);
             _ = await _xattrs.CopyAsync(ino, found: null, xattrs, stop);
             bool isSteady = file is null || IsSteady(node, file.Describe(), copiedBytes);
             await _target.SetAttributesAsync(ino, AttributesOf(node, isSteady), stop);
@@ -529,7 +533,7 @@ internal sealed class ImportCopier
         try
         {
             stop.ThrowIfCancellationRequested();
-            bool hasChanges = frame.Xattrs is { } xattrs
+            bool hasChanges = !frame.Node.HasDefaultAccess && frame.Xattrs is { } xattrs
                 && await _xattrs.CopyAsync(frame.Ino, frame.Found, xattrs, stop);
             bool isAsItWas = frame.Found is { } found && !frame.HasChanges && !hasChanges
                 && HasAttributes(found, frame.Node) && IsSame(found.Mtime, frame.Node.Mtime);

@@ -13,8 +13,8 @@ namespace ScoutFs.Cli.Offline.Import;
 
 /// <summary>Source directory for Windows, using only .NET APIs. Reads data, timestamps and relative links.</summary>
 /// <remarks>
-/// The owner is root. The mode is 0755 for directories, 0644 for files and 0444 for read-only files. Names are stored
-/// as a mount of the volume would store them.
+/// New paths are owned by root. Their mode is 0755 for directories, 0644 for files and 0444 for read-only files. Names
+/// are stored as a mount of the volume would store them.
 /// </remarks>
 internal sealed class ImportFolderPortable : ImportFolder
 {
@@ -141,7 +141,10 @@ internal sealed class ImportFolderPortable : ImportFolder
             : FileModeWritable;
         ulong size = !isLink && entry is FileInfo file ? (ulong)file.Length : 0;
         return new ImportNode(
-            mode, 0, 0, 1, 0, size, false, TimeOf(entry.LastAccessTimeUtc), TimeOf(entry.LastWriteTimeUtc), default);
+            mode, 0, 0, 1, 0, size, false, TimeOf(entry.LastAccessTimeUtc), TimeOf(entry.LastWriteTimeUtc), default)
+        {
+            HasDefaultAccess = true,
+        };
     }
 
     private static Timespec TimeOf(DateTime time)

@@ -18,8 +18,8 @@ internal sealed class ImportFrame(ImportFolder folder, ImportNode node, ulong in
     /// <summary>Path of the directory for messages.</summary>
     public string ShownPath { get; } = folder.ShownPath;
 
-    /// <summary>The source's attributes when the walk entered it.</summary>
-    public ImportNode Node => node;
+    /// <summary>The attributes that it gets: those of the source when the walk entered it.</summary>
+    public ImportNode Node => node.WithAccessOf(found);
 
     /// <summary>Its extended attributes; null when they could not be read.</summary>
     public List<ImportXattr>? Xattrs { get; set; }

@@ -30,6 +30,17 @@ internal readonly record struct ImportNode(
 
     /// <summary>Permission bits of the mode.</summary>
     public uint Permissions => Mode & FileMode.PermissionMask;
+
+    /// <summary>The source has no owner, mode or extended attributes, so the owner and mode are defaults.</summary>
+    public bool HasDefaultAccess { get; init; }
+
+    /// <summary>Replaces a default owner and mode with those of the inode that the source updates or replaces.
+    /// </summary>
+    /// <remarks>The mode of another type, such as 0777 of a symbolic link, says nothing about this one.</remarks>
+    public ImportNode WithAccessOf(InodeItem? existing) =>
+        HasDefaultAccess && existing is { } old && (old.Mode & FileMode.TypeMask) == Type
+            ? this with { Mode = old.Mode, Uid = old.Uid, Gid = old.Gid }
+            : this;
 }
 
 /// <summary>Device and inode number of a local file.</summary>

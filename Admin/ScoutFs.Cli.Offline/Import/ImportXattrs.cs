@@ -4,6 +4,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Inodes;
 
 namespace ScoutFs.Cli.Offline.Import;
 
@@ -53,10 +54,16 @@ internal sealed class ImportXattrs(ImportTarget target, ImportSummary summary)
         return hasChanged;
     }
 
+    /// <summary>Reads the POSIX ACL and the Windows security descriptor of an inode in the volume.</summary>
+    public async ValueTask<List<ImportXattr>> ReadAclsAsync(ulong ino, CancellationToken cancellationToken) =>
+        (await target.ReadXattrsAsync(ino, cancellationToken)).FindAll(static xattr => IsAcl(xattr.Name));
+
+    private static bool IsAcl(ReadOnlySpan<byte> name) =>
+        name.SequenceEqual(PosixAcl.AccessName) || name.SequenceEqual("security.NTACL"u8);
+
     // Keep scoutfs.* attributes, which archive agents own. Also keep those we cannot see in the source: only root can
-    // list trusted.*, and other systems have no xattrs.
-    private static bool CanRemove(ReadOnlySpan<byte> name) => OperatingSystem.IsLinux()
-        && !name.StartsWith("scoutfs."u8)
+    // list trusted.*.
+    private static bool CanRemove(ReadOnlySpan<byte> name) => !name.StartsWith("scoutfs."u8)
         && (Environment.IsPrivilegedProcess || !name.StartsWith("trusted."u8));
 
     private static string NamespaceOf(ReadOnlySpan<byte> name) =>

@@ -176,6 +176,73 @@ internal sealed class VolumeImportTests
     }
 
     [Test]
+    public async Task Import_FromWindowsOverExistingPaths_KeepsWhoHasAccess()
+    {
+        string owned = _images.InDirectory("owned");
+        using (var target = ExportTarget.Open(owned))
+        {
+            target.EnterDirectory([], isTop: true);
+            target.CloseNode();
+            foreach (string name in (string[])["same", "changed"])
+            {
+                target.CreateFile(Encoding.ASCII.GetBytes(name), 0);
+                Assert.That(target.TrySetXattr("system.posix_acl_access"u8, Acl), Is.Null);
+                GiveToAUser(target, Volume.Format.FileMode.Regular | 0x1a0);
+                target.CloseNode();
+            }
+
+            target.TakeDirectory();
+            GiveToAUser(target, Volume.Format.FileMode.Directory | 0x1c0);
+            target.CloseNode();
+            target.LeaveDirectory();
+        }
+
+        _ = File.CreateSymbolicLink(Path.Combine(owned, "link"), "same");
+        _ = (await ImportAsync(owned, "/t")).Expect(0);
+        _ = (await ImportAsync(owned, "/t/d")).Expect(0);
+        string[] paths = ["/t", "/t/d", "/t/same", "/t/changed"];
+        foreach (string path in paths)
+            _ = (await RunAsync("setxattr", path, "security.NTACL", "descriptor")).Expect(0);
+        var before = await DescribeAccessAsync();
+        Assert.That(before, Has.None.Contain(" 0:0 "));
+        Assert.That(before[..2], Has.All.Contain("0o700"));
+        Assert.That(before[2..], Has.All.Contain("posix_acl_access"));
+        string tree = _images.InDirectory("tree");
+        _ = Directory.CreateDirectory(Path.Combine(tree, "d"));
+        await File.WriteAllTextAsync(Path.Combine(tree, "same"), "");
+        File.SetLastWriteTimeUtc(Path.Combine(tree, "same"), File.GetLastWriteTimeUtc(Path.Combine(owned, "same")));
+        await File.WriteAllTextAsync(Path.Combine(tree, "changed"), "newer");
+        await File.WriteAllTextAsync(Path.Combine(tree, "link"), "file");
+
+        _ = (await ImportFromWindowsAsync(tree, "/t")).Expect(0);
+
+        Assert.That(await DescribeAccessAsync(), Is.EqualTo(before));
+        Assert.That((await RunAsync("cat", "/t/changed")).Output, Is.EqualTo("newer"));
+        Assert.That((await RunAsync("stat", "--json", "/t/link")).Output, Does.Contain("0o644"));
+        await ExpectCleanAsync(_images);
+
+        static void GiveToAUser(ExportTarget target, uint mode)
+        {
+            var inode = new InodeItem { Mode = mode, Uid = 1000, Gid = 1000 };
+            _ = target.SetOwner(inode);
+            _ = target.SetAttributes(inode);
+        }
+
+        async Task<List<string>> DescribeAccessAsync()
+        {
+            var lines = new List<string>();
+            foreach (string path in paths)
+            {
+                var stat = JsonNode.Parse((await RunAsync("stat", "--json", path)).Expect(0).Output)!;
+                var xattrs = stat["xattrs"]!.AsArray().Select(static one => $"{one!["name"]}={one["hex"]}").Order();
+                lines.Add($"{path} {stat["mode"]} {stat["uid"]}:{stat["gid"]} {string.Join(' ', xattrs)}");
+            }
+
+            return lines;
+        }
+    }
+
+    [Test]
     public async Task Import_DryRun_CountsAndChangesNothing()
     {
         string tree = _images.InDirectory("tree");
@@ -466,6 +533,14 @@ internal sealed class VolumeImportTests
 
     private Task<CliRun> ImportAsync(string tree, string place, params string[] options) =>
         CliRun.RunAsync(["volume", "import", .. options, tree, _images.Meta, _images.Data, place]);
+
+    private async Task<CliRun> ImportFromWindowsAsync(string tree, string place)
+    {
+        await using var error = new StringWriter { NewLine = "\n" };
+        var console = new CliConsole(Stream.Null, error, false, false, TimeProvider.System) { HasWindowsNames = true };
+        string[] words = ["volume", "import", tree, _images.Meta, _images.Data, place];
+        return new CliRun(await Program.RunAsync(words, console, CancellationToken.None), "", error.ToString());
+    }
 
     private async Task<string> ImportOldFileAsync()
     {
