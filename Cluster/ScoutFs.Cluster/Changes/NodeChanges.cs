@@ -192,6 +192,8 @@ public sealed class NodeChanges
     {
         lock (_mutex)
         {
+            // If the thaw was that of an earlier job, this freeze lapses.
+            _hasOwnLapsed |= _isOwnFreeze && end == FreezeEnd.Thawed && _lapsedCount > 0;
             bool wasFrozen = TryThaw(end);
             ulong lapsedCount = end == FreezeEnd.Thawed ? _lapsedCount : 0;
 

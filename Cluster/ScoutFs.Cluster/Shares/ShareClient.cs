@@ -143,26 +143,24 @@ internal sealed class ShareClient(Lock mutex, Func<WireCommand, ReadOnlySpan<byt
     /// <param name="isServed">Whether the new leader enforces share modes.</param>
     public void OnNewLeader(bool isServed)
     {
+        // Grants are kept, so that cached programs and writes need not wait for the end of the recovery. Under a
+        // leader without share modes, other mounts may have conflicting opens, so even bits in use are then revoked.
+        bool keepsGrants = IsServed && isServed;
         IsServed = isServed;
         _reportBytes = 0;
-        _idle.Clear();
         foreach (var (key, file) in _files)
         {
-            // Linux nodes check this grant at each write, which must not have to wait for the end of a recovery.
-            if (key == ShareKey.WindowsNodes && isServed && file.Granted != ShareBits.None)
+            if (!keepsGrants)
+                file.Granted = ShareBits.None;
+            if (file is { CountUsers: 0, Granted: ShareBits.None })
             {
-                Report(key, file.Granted);
-                if (file.CountUsers == 0)
-                    _idle.AddLast(file.IdleNode);
-                continue;
-            }
-
-            // Revoke even bits in use: under a leader without share modes, other mounts may have conflicting opens.
-            file.Granted = ShareBits.None;
-            if (file.CountUsers == 0)
+                _idle.Remove(file.IdleNode);
                 _ = _files.Remove(key);
+            }
             else
-                Report(key, file.Used);
+            {
+                Report(key, file.Granted | file.Used);
+            }
         }
 
         Flush();

@@ -165,6 +165,15 @@ internal sealed class OnlineChangeTests
     });
 
     [Test]
+    public void Thaw_OfAFreezeThatALateThawHasEnded_Fails() => Run(static async (_, leader, follower) =>
+    {
+        Assert.That((await follower.ChangeAsync(AdminKind.Freeze, 5)).IsDone);
+        Assert.That(await follower.CreateAsync("in the gap"), Is.Not.Zero);
+        Assert.That((await FreezeAndThawAsync(leader, follower)).IsDone, Is.False);
+        Assert.That((await FreezeAndThawAsync(follower, leader)).IsDone, Is.False);
+    });
+
+    [Test]
     public void Thaw_WhenNoEarlierCallerCanThaw_Succeeds([Values] bool isWithdrawn) =>
         Run(async (_, leader, follower) =>
         {

@@ -38,6 +38,23 @@ internal sealed class ShareClientTests
     }
 
     [Test]
+    public async Task Grant_AfterALeaderChange_StaysOnlyIfALeaderHasCheckedIt([Values] bool isChecked)
+    {
+        var (client, sent) = Start();
+        var asking = client.AcquireAsync(Reading, None);
+        if (isChecked)
+            client.OnReply(1, Reading.Bits);
+        else
+            client.OnNewLeader(isServed: false);
+        Assert.That(await asking, Is.EqualTo(FsError.None));
+        client.Release(Reading);
+
+        client.OnNewLeader(isServed: true);
+        Assert.That(sent.Contains((WireCommand.ShareReport, Reading)), Is.EqualTo(isChecked));
+        Assert.That(client.TryAcquire(Reading), Is.EqualTo(isChecked));
+    }
+
+    [Test]
     public async Task Grant_ForWhoHasGivenUp_IsNoUse()
     {
         var (client, _) = Start();
