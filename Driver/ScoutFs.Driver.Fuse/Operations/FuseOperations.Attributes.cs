@@ -14,8 +14,6 @@ namespace ScoutFs.Driver.Fuse.Operations;
 /// <content>Attributes of inodes.</content>
 internal sealed partial class FuseOperations
 {
-    private const uint SmallBlocksToSectors = FormatConstants.SmallBlockBytes / 512;
-
     private const int HoleTimeoutMs = 10;
 
     private static readonly byte[] CapabilityName = "security.capability"u8.ToArray();
@@ -83,11 +81,11 @@ internal sealed partial class FuseOperations
             Mode = (ushort)item.Mode.Value,
             Ino = request.Header.Node,
             Size = InodeAccess.VisibleSize(item),
-            Blocks = SectorsOf(item),
-            Atime = StatxTime(item.Atime),
-            Btime = StatxTime(item.Crtime),
-            Ctime = StatxTime(item.Ctime),
-            Mtime = StatxTime(item.Mtime),
+            Blocks = FuseAttributes.SectorsOf(item),
+            Atime = FuseAttributes.StatxTime(item.Atime),
+            Btime = FuseAttributes.StatxTime(item.Crtime),
+            Ctime = FuseAttributes.StatxTime(item.Ctime),
+            Mtime = FuseAttributes.StatxTime(item.Mtime),
             RdevMajor = item.Rdev >> 20,
             RdevMinor = item.Rdev & 0xfffff,
         });
@@ -217,7 +215,7 @@ internal sealed partial class FuseOperations
             request.Reply(new FuseAttrOut
             {
                 ValidSec = _kernelCaches.OnAttributesReply(request, request.Header.Node, item),
-                Attr = AttributesOf(request.Header.Node, item),
+                Attr = FuseAttributes.Of(request.Header.Node, item),
             });
     }
 
@@ -240,45 +238,6 @@ internal sealed partial class FuseOperations
         Node = ino,
         EntryValidSec = _kernelCaches.GrantDentry(request, name, ino, item),
         AttrValidSec = _kernelCaches.OnAttributesReply(request, ino, item),
-        Attr = AttributesOf(ino, item),
+        Attr = FuseAttributes.Of(ino, item),
     };
-
-    private static FuseAttr AttributesOf(ulong ino, in InodeItem item) => new()
-    {
-        Ino = ino,
-        Size = InodeAccess.VisibleSize(item),
-        Blocks = SectorsOf(item),
-        AtimeSec = item.Atime.Sec,
-        MtimeSec = item.Mtime.Sec,
-        CtimeSec = item.Ctime.Sec,
-        AtimeNsec = item.Atime.Nsec,
-        MtimeNsec = item.Mtime.Nsec,
-        CtimeNsec = item.Ctime.Nsec,
-        Mode = item.Mode,
-        Nlink = item.Nlink,
-        Uid = item.Uid,
-        Gid = item.Gid,
-        Rdev = ToWireDevice(item.Rdev),
-        BlockBytes = FormatConstants.SmallBlockBytes,
-    };
-
-    private static ulong SectorsOf(in InodeItem item) =>
-        (item.OnlineBlocks + item.OfflineBlocks) * SmallBlocksToSectors;
-
-    private static FuseStatxTime StatxTime(in Timespec time) => new() { Sec = time.Sec, Nsec = time.Nsec };
-
-    // The volume stores a 12-bit major above a 20-bit minor. The kernel's user-space encoding splits the minor.
-    private static uint ToWireDevice(uint device)
-    {
-        uint major = device >> 20;
-        uint minor = device & 0xfffff;
-        return (minor & 0xff) | (major << 8) | ((minor & ~0xffU) << 12);
-    }
-
-    private static uint FromWireDevice(uint device)
-    {
-        uint major = (device & 0xfff00) >> 8;
-        uint minor = (device & 0xff) | ((device >> 12) & 0xfff00);
-        return (major << 20) | minor;
-    }
 }

@@ -131,7 +131,8 @@ internal sealed partial class FuseOperations
             _caches.DropAttributes(ino);
     }
 
-    private ulong? FindSectors(ulong ino) => _fs.TryGetAttributes(ino, out var item) ? SectorsOf(item) : null;
+    private ulong? FindSectors(ulong ino) =>
+        _fs.TryGetAttributes(ino, out var item) ? FuseAttributes.SectorsOf(item) : null;
 
     private async ValueTask<(FsError Error, int Written)> WriteForCallerAsync(
         FuseRequest request, FuseWriteIn wanted, ReadOnlyMemory<byte> bytes)

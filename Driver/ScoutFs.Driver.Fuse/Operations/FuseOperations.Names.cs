@@ -120,7 +120,8 @@ internal sealed partial class FuseOperations
     private ValueTask MkNodAsync(FuseRequest request)
     {
         var wanted = request.Arguments<FuseMkNodIn>();
-        return MakeAsync(request, request.Name, wanted.Mode, FromWireDevice(wanted.Rdev), default, wanted.Umask);
+        uint device = FuseAttributes.FromWireDevice(wanted.Rdev);
+        return MakeAsync(request, request.Name, wanted.Mode, device, default, wanted.Umask);
     }
 
     private ValueTask MkDirAsync(FuseRequest request)

@@ -145,7 +145,10 @@ internal sealed class VolumeImportTests
         string file = await ImportOldFileAsync();
         await File.WriteAllTextAsync(file, "newer");
         await using var error = new StringWriter();
-        var console = new CliConsole(Stream.Null, error, false, false, new TouchingTime(file));
+
+        // The volume reads the date for every change.
+        var time = new ObservedTime(count => File.SetLastWriteTimeUtc(file, DateTime.UnixEpoch.AddSeconds(count)));
+        var console = new CliConsole(Stream.Null, error, false, false, time);
 
         string[] words = ["volume", "import", file, _images.Meta, _images.Data, "/f"];
         Assert.That(await Program.RunAsync(words, console, CancellationToken.None), Is.EqualTo(1));
@@ -600,17 +603,5 @@ internal sealed class VolumeImportTests
         }
 
         return Convert.ToHexStringLower(hash.GetHashAndReset());
-    }
-
-    /// <summary>Changes a file's mtime whenever the volume reads the date, as it does for every change.</summary>
-    private sealed class TouchingTime(string path) : TimeProvider
-    {
-        private long _seconds;
-
-        public override DateTimeOffset GetUtcNow()
-        {
-            File.SetLastWriteTimeUtc(path, DateTime.UnixEpoch.AddSeconds(Interlocked.Increment(ref _seconds)));
-            return base.GetUtcNow();
-        }
     }
 }

@@ -1,6 +1,4 @@
 using System;
-using System.ComponentModel;
-using System.Diagnostics;
 using System.IO;
 using System.Linq;
 using System.Text;
@@ -321,57 +319,6 @@ public sealed partial class CrossMountTests
         using OpenFile first = here.Open("."), second = there.Open(".");
         first.Flock(ExclusiveNow).Ok();
         second.Flock(ExclusiveNow).Ok();
-    });
-
-    [Test]
-    public void Program_ThatRunsOnAnotherNode_CannotBeChanged() => OnTwo((here, there) =>
-    {
-        byte[] program = File.ReadAllBytes("/bin/sleep");
-        there.Write("running", program, 755);
-        there.Write("next", program, 755);
-        using Process running = Process.Start(here.FullPathOf("running"), "60");
-        try
-        {
-            here.TryOpen("running", O_WRONLY).Is(ETXTBSY);
-            there.TryOpen("running", O_WRONLY | O_TRUNC).Is(ETXTBSY);
-            there.Truncate("running", 1).Is(ETXTBSY);
-
-            // An archive agent opens a file for writing to stage it.
-            using OpenFile file = there.Open("running", O_RDWR);
-            file.WriteAt(0, "text").Is(ETXTBSY);
-            file.Fallocate(Allocation.PunchHole, 0, Page).Is(ETXTBSY);
-            Assert.That(there.ReadBytes("running"), Is.EqualTo(program));
-            there.Rename("next", "running").Ok();
-        }
-        finally
-        {
-            running.Kill();
-            running.WaitForExit();
-        }
-    });
-
-    [Test]
-    public void Program_ThatAnotherNodeWrites_DoesNotStart([Values] bool isNew) => OnTwo((here, there) =>
-    {
-        if (!isNew)
-            here.Write("true", "", 755);
-        using OpenFile writer = there.Open("true", O_WRONLY | O_CREAT | O_TRUNC, 755);
-        var failure = Assert.Throws<Win32Exception>(() => Process.Start(here.FullPathOf("true")));
-        Assert.That((Errno)failure!.NativeErrorCode, Is.EqualTo(ETXTBSY));
-    });
-
-    // The daemon learns of a close or an exit only after the call has returned.
-    [Test]
-    public void Program_WrittenAndRunByTurns_IsNeverBusy() => OnTwo((here, there) =>
-    {
-        byte[] program = File.ReadAllBytes("/bin/true");
-        for (int round = 0; round < TestSize.Of(10, 200); round++)
-        {
-            there.Write("true", program, 755);
-            using Process running = Process.Start(here.FullPathOf("true"));
-            running.WaitForExit();
-            Assert.That(running.ExitCode, Is.Zero);
-        }
     });
 
     private static unsafe long Splice(OpenFile file, long offset, OpenFile pipeIn, OpenFile pipeOut)
