@@ -94,9 +94,6 @@ internal sealed class ChangeArchiver(
     /// <summary>A call of <see cref="RecordRootAsync"/>, beside which files are copied, but not recorded.</summary>
     public Task EarlierRecords { get; set; } = Task.CompletedTask;
 
-    /// <inheritdoc cref="VolumeEpoch.MarkAfterAsync"/>
-    public Func<Task, CancellationToken, Task> MarkAfter { get; init; } = (_, _) => Task.CompletedTask;
-
     /// <summary>Processes all changes in the given shards up to a seq.</summary>
     /// <returns>The number of changes processed.</returns>
     public async Task<int> ArchiveAsync(
@@ -537,8 +534,7 @@ internal sealed class ChangeArchiver(
             await busy.Mark(cancellation);
         await AddDirectoriesAsync(records, cancellation);
         var planning = DerivedXattrs.PlanAsync(volume, counted, cancellation);
-        var write = RecordAsync(fsid, records, cancellation);
-        await Task.WhenAll(write, planning, tags is [] || records is [] ? write : MarkAfter(write, cancellation));
+        await Task.WhenAll(RecordAsync(fsid, records, cancellation), planning);
         return await TagAsync(tags, [.. await planning], fail, cancellation);
 
         async Task ArchiveOneAsync(InodeDescription file, Action uploaded, CancellationToken cancellationToken)

@@ -211,20 +211,21 @@ internal sealed class VolumeEpoch
     /// <summary>Writes a marker with a committed seq to the volume and the store.</summary>
     public async Task MarkAsync(ulong committedSeq, CancellationToken cancellationToken)
     {
-        if (committedSeq > _reached)
-            await WriteMarkAsync(committedSeq, await PrepareMarkAsync(cancellationToken), cancellationToken);
-    }
+        if (committedSeq <= _reached)
+            return;
 
-    /// <summary>Writes a marker after some records, and before tags may name them. A backup of the store that lacks
-    /// the records or their data then lacks the marker too, and is seen as a rollback.</summary>
-    /// <param name="recording">Makes the records durable. The claim runs beside it, to save round trips.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
-    public async Task MarkAfterAsync(Task recording, CancellationToken cancellationToken)
-    {
-        var seqs = await PrepareMarkAsync(cancellationToken);
-        await recording.WaitAsync(cancellationToken);
-        if (await _volume.CommitAsync(cancellationToken) is var committedSeq && committedSeq > _reached)
-            await WriteMarkAsync(committedSeq, seqs, cancellationToken);
+        // A new marker would hide a rollback of the store.
+        var (lostSeq, seqs) = await InspectStoreAsync(cancellationToken);
+        if (lostSeq is not null)
+            throw new StoreException($"The archive {_store.Name} was rolled back.");
+        await ClaimAsync(cancellationToken);
+        var mark = new EpochMarker(_life, committedSeq);
+        await _store.WriteDurablyAsync(
+            ArchiveKeys.Announced(Number), mark.Seq.ToString(CultureInfo.InvariantCulture), cancellationToken);
+        await _volume.SetMarkAsync(mark, cancellationToken);
+        await ConfirmAsync(mark.Seq, cancellationToken);
+        foreach (ulong seq in seqs.Where(seq => seq < mark.Seq))
+            await _store.DiscardAsync(KeyOf(seq), cancellationToken);
     }
 
     /// <summary>Finds out whether the store has lost what was written to it, as by a restore from a backup.</summary>
@@ -237,28 +238,6 @@ internal sealed class VolumeEpoch
     {
         await _store.WriteDurablyAsync(KeyOf(seq), "The volume has come so far.\n", cancellationToken);
         _reached = Math.Max(_reached, seq);
-    }
-
-    // Returns the seqs that the store has.
-    private async Task<List<ulong>> PrepareMarkAsync(CancellationToken cancellationToken)
-    {
-        // A new marker would hide a rollback of the store.
-        var (lostSeq, seqs) = await InspectStoreAsync(cancellationToken);
-        if (lostSeq is not null)
-            throw new StoreException($"The archive {_store.Name} was rolled back.");
-        await ClaimAsync(cancellationToken);
-        return seqs;
-    }
-
-    private async Task WriteMarkAsync(ulong committedSeq, List<ulong> seqs, CancellationToken cancellationToken)
-    {
-        var mark = new EpochMarker(_life, committedSeq);
-        await _store.WriteDurablyAsync(
-            ArchiveKeys.Announced(Number), mark.Seq.ToString(CultureInfo.InvariantCulture), cancellationToken);
-        await _volume.SetMarkAsync(mark, cancellationToken);
-        await ConfirmAsync(mark.Seq, cancellationToken);
-        foreach (ulong seq in seqs.Where(seq => seq < mark.Seq))
-            await _store.DiscardAsync(KeyOf(seq), cancellationToken);
     }
 
     private Task<List<ulong>> ListReachedAsync(CancellationToken cancellationToken) =>

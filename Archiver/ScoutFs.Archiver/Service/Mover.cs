@@ -217,7 +217,6 @@ internal sealed class Mover : IDisposable
         new(_volume, _store, _settings.Archive, _contents, _report, _time)
         {
             LargeFiles = large,
-            MarkAfter = MarkAfterAsync,
             Sharing = sliceUploaded is null ? _shared : null,
             Uploaded = sliceUploaded,
             ReservedBlocks = _reservedBlocks,
@@ -337,12 +336,6 @@ internal sealed class Mover : IDisposable
     {
         using var held = await _marking.HoldAsync(cancellationToken);
         await _life!.MarkAsync(await _volume.CommitAsync(cancellationToken), cancellationToken);
-    }
-
-    private async Task MarkAfterAsync(Task recording, CancellationToken cancellationToken)
-    {
-        using var held = await _marking.HoldAsync(cancellationToken);
-        await _life!.MarkAfterAsync(recording, cancellationToken);
     }
 
     private async Task ShareWorkAsync(CancellationTokenSource mount)
