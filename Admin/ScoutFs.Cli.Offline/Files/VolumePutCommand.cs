@@ -2,6 +2,7 @@ using System;
 using System.CommandLine;
 using System.IO;
 using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Win32.SafeHandles;
@@ -109,6 +110,9 @@ internal static class VolumePutCommand
     {
         uint permissions = mode ?? (place.Found?.Inode.Mode & FileMode.PermissionMask) ?? 0x1a4;
         byte[] name = TemporaryName(place.Name);
+        var removal = await mount.Fs.UnlinkAsync(place.Directory, name, isRmdir: false, cancellationToken);
+        if (removal != FsError.NotFound)
+            mount.Require(removal, $"remove an earlier temporary file of {place.ShownPath}");
         var (error, ino, _) = await mount.Fs.CreateAsync(
             place.Directory,
             name,
@@ -134,12 +138,13 @@ internal static class VolumePutCommand
         }
     }
 
-    /// <summary>Returns a unique name for a file that will be renamed to <paramref name="name"/>.</summary>
+    /// <summary>Returns the name of a file that will be renamed to <paramref name="name"/>. It is always the same, so
+    /// that the next attempt can remove what a killed command has left.</summary>
     internal static byte[] TemporaryName(byte[] name)
     {
-        byte[] random = System.Text.Encoding.ASCII.GetBytes(Guid.NewGuid().ToString("N"));
-        int kept = Math.Min(name.Length, Volume.Format.FormatConstants.MaxNameBytes - random.Length - 6);
-        return [(byte)'.', .. name.AsSpan(0, kept), .. ".put."u8, .. random];
+        byte[] digest = System.Text.Encoding.ASCII.GetBytes(Convert.ToHexStringLower(SHA256.HashData(name), 0, 16));
+        int kept = Math.Min(name.Length, Volume.Format.FormatConstants.MaxNameBytes - digest.Length - 6);
+        return [(byte)'.', .. name.AsSpan(0, kept), .. ".put."u8, .. digest];
     }
 
     private static async Task CopyAsync(

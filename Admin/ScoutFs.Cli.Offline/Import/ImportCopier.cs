@@ -353,7 +353,7 @@ internal sealed class ImportCopier
             return ino;
         }
 
-        byte[] firstName = ChooseFirstName(job.Name, found);
+        byte[] firstName = await ChooseFirstNameAsync(frame.Ino, job.Name, found, stop);
         frame.HasChanges = true;
         await _target.LinkAsync(ino, frame.Ino, firstName, stop);
         if (found is not null)
@@ -387,7 +387,7 @@ internal sealed class ImportCopier
         }
 
         using var file = node.Type == FileMode.Regular ? folder.OpenFile(name) : null;
-        byte[] firstName = ChooseFirstName(newName, found);
+        byte[] firstName = await ChooseFirstNameAsync(directory, newName, found, stop);
         frame?.HasChanges = true;
         ulong ino = await _target.CreateAsync(directory, firstName, node, linkTarget, stop);
         try
@@ -491,13 +491,19 @@ internal sealed class ImportCopier
     }
 
     // A replacement has a temporary name until it is complete, so that a failure keeps the old file.
-    private static byte[] ChooseFirstName(byte[] name, (ulong Ino, InodeItem Inode)? found)
+    private async ValueTask<byte[]> ChooseFirstNameAsync(
+        ulong directory, byte[] name, (ulong Ino, InodeItem Inode)? found, CancellationToken stop)
     {
         if (found is not { } old)
             return name;
-        return (old.Inode.Mode & FileMode.TypeMask) == FileMode.Directory
-            ? throw Conflict("not a directory", "a directory")
-            : VolumePutCommand.TemporaryName(name);
+        if ((old.Inode.Mode & FileMode.TypeMask) == FileMode.Directory)
+            throw Conflict("not a directory", "a directory");
+
+        // A killed import may have left it.
+        byte[] temporary = VolumePutCommand.TemporaryName(name);
+        if (await _target.FindAsync(directory, temporary, stop) is not null)
+            await _target.UnlinkAsync(directory, temporary, stop);
+        return temporary;
     }
 
     private async ValueTask ReplaceAsync(ulong directory, byte[] temporaryName, byte[] name, CancellationToken stop)

@@ -11,6 +11,7 @@ using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Cli;
 using ScoutFs.Cli.Offline.Export;
+using ScoutFs.Cli.Offline.Files;
 using ScoutFs.Cli.Offline.Import;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Testing.Time;
@@ -137,6 +138,20 @@ internal sealed class VolumeImportTests
 
         Assert.That((await ImportAsync(file, "/f")).Expect(1).Error, Does.Contain("no space is left"));
         await ExpectOnlyOldFileAsync();
+    }
+
+    [Test]
+    public async Task Replacement_AfterAKilledOne_RemovesItsTemporaryFile([Values("import", "put")] string command)
+    {
+        string file = await ImportOldFileAsync();
+        string left = "/" + Encoding.ASCII.GetString(VolumePutCommand.TemporaryName("f"u8.ToArray()));
+        _ = (await ImportAsync(file, left)).Expect(0);
+        await File.WriteAllTextAsync(file, "newer");
+
+        _ = (command == "import"
+            ? await ImportAsync(file, "/f")
+            : await CliRun.RunAsync("volume", "put", _images.Meta, _images.Data, file, "/f")).Expect(0);
+        Assert.That((await RunAsync("ls", "/")).OutputLines, Is.EqualTo(new[] { "f" }));
     }
 
     [Test]

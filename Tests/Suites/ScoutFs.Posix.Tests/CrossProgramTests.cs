@@ -11,6 +11,7 @@ using static ScoutFs.Testing.Syscalls.OpenFlags;
 namespace ScoutFs.Posix.Tests;
 
 /// <summary>Programs that one node runs while another writes them.</summary>
+[OnMount(NeedsRoot = true, NeedsOwnVolume = true)]
 public sealed class CrossProgramTests : ClusterFixture
 {
     private static string Name => TestContext.CurrentContext.Test.Name;
