@@ -5059,7 +5059,7 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Redfish</maml:name>
         <maml:description>
-          <maml:para>JSON file with the Redfish controller and credentials of each node, which are used to power off a failed one. A private copy is installed, and hosts that join get one with the token.</maml:para>
+          <maml:para>JSON file with the Redfish controller and credentials of each node, which are used to power off a failed one. A private copy is installed. The token gives later hosts the first host's original file.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -6280,7 +6280,7 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Redfish</maml:name>
         <maml:description>
-          <maml:para>JSON file with the Redfish controller and credentials of each node, which are used to power off a failed one. A private copy is installed, and hosts that join get one with the token.</maml:para>
+          <maml:para>JSON file with the Redfish controller and credentials of each node, which are used to power off a failed one. A private copy is installed. The token gives later hosts the first host's original file.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -9143,13 +9143,13 @@
     <command:details>
       <command:name>Set-ScoutFsFenceMethod</command:name>
       <maml:description>
-        <maml:para>Changes the fence method on all nodes.</maml:para>
+        <maml:para>Changes the fence method on all user-mode nodes.</maml:para>
       </maml:description>
       <command:verb>Set</command:verb>
       <command:noun>ScoutFsFenceMethod</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Changes the fence method on all nodes.</maml:para>
+      <maml:para>Changes the fence method on all user-mode nodes.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
