@@ -50,7 +50,7 @@ internal sealed class ContainerWriter(ArchiveView store, string key, bool readsB
             await using var writer = store.Create(key, spaceBytes + ContainerImage.EndBytes);
             var members = await WriteTarAsync(writer, files, cancellationToken);
 
-            // The index appears first: cleaning cannot judge a container without one.
+            // The index is durable first: cleaning cannot judge a container without one.
             await StoreRetry.OnceAsync(() => WriteIndexAsync(Compress(members), cancellationToken));
             await PublishAsync(writer, key, _hash!, cancellationToken);
             return members;
@@ -154,6 +154,9 @@ internal sealed class ContainerWriter(ArchiveView store, string key, bool readsB
         await using var writer = store.Create(name, lines.Length);
         await writer.WriteAsync(lines, cancellationToken);
         await PublishAsync(writer, name, SHA256.HashData(lines), cancellationToken);
+
+        // The tar file is in another directory, so a power failure could otherwise keep it and lose the index.
+        await store.FlushAsync(cancellationToken);
     }
 
     private async Task PublishAsync(IObjectWriter writer, string name, byte[] hash, CancellationToken cancellation)

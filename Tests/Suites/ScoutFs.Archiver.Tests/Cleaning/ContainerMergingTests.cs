@@ -98,6 +98,35 @@ internal sealed class ContainerMergingTests
         }
     }
 
+    // Format 4 only repacks. The calls are counted from the write of the first index.
+    [Test]
+    public async Task Clean_AfterAPowerFailureThatUndoesOneFolder_FindsNoDamage(
+        [Values(4, StoreMark.CurrentFormat)] int format, [Values("indexes", "tar", "forwards")] string undone)
+    {
+        await BeginAsync("a", format);
+        var disk = _site.Disks['a'];
+        Action[] restores = [_site.Volume.TakeSnapshot(), disk.TakeBackup()];
+        for (var (calls, isDone) = (0, false); !isDone; calls += calls < 10 ? 1 : TestSize.Of(7, 1))
+        {
+            Array.ForEach(restores, restore => restore());
+            await disk.FlushAsync(default);
+            disk.Accepts = key =>
+            {
+                if (ObjectKind.Index.Has(key))
+                    disk.CallsLeft = Math.Min(disk.CallsLeft, calls);
+                return true;
+            };
+            await ((Task)CleanAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            (isDone, disk.CallsLeft, disk.Accepts) = (disk.CallsLeft >= 0, int.MaxValue, _ => true);
+            disk.LosePower(key => key.Split('/').Contains(undone));
+            Assert.That(await _site.ListIntactAsync('a'), Is.EqualTo(Kept), $"call {calls}");
+            var cleaner = NewCleaner();
+            _ = await cleaner.CleanAsync(Fsid, isDry: false, null, default);
+            Assert.That(cleaner.Damage, Is.Empty, $"call {calls}");
+            Assert.That(await _site.ListIntactAsync('a'), Is.EqualTo(Kept), $"call {calls}");
+        }
+    }
+
     [Test]
     public async Task Merge_AtAnyCallOfAnotherProcess_LosesNothing([Values] bool isReader)
     {
@@ -278,11 +307,13 @@ internal sealed class ContainerMergingTests
     private string[] KeysIn(char store, string folder) =>
         [.. _site.Disks[store].Objects.Keys.Where(key => key.Split('/').Contains(folder))];
 
-    private Task<CleanResult> CleanAsync(bool isIncremental = false)
+    private Task<CleanResult> CleanAsync(bool isIncremental = false) =>
+        NewCleaner(isIncremental).CleanAsync(Fsid, isDry: false, null, default);
+
+    private CatalogueCleaner NewCleaner(bool isIncremental = false)
     {
         _site.Time.Advance(TimeSpan.FromHours(1));
         var settings = new CleanSettings(default, default) { RewriteBelow = isIncremental ? 0 : 1UL << 20 };
-        return new CatalogueCleaner(_site.Volume, _site.Contents.Store, settings, _site.Time)
-            .CleanAsync(Fsid, isDry: false, null, default);
+        return new CatalogueCleaner(_site.Volume, _site.Contents.Store, settings, _site.Time);
     }
 }

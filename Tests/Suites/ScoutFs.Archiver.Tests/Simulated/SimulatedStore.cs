@@ -76,6 +76,13 @@ internal sealed class SimulatedStore() : StoreClient(new Model())
         };
     }
 
+    /// <summary>Undoes the unflushed changes of some keys.</summary>
+    public void LosePower(Func<string, bool> isUndone)
+    {
+        lock (_mutex)
+            Store.LosePower(isUndone);
+    }
+
     /// <summary>Moves all file data to a class that needs a restore.</summary>
     public void Freeze() => MoveData(BlobTier.Archive);
 
