@@ -71,6 +71,7 @@ internal static class ContentsCommands
             new CliExample("stage -V 5 /archive/film.copy /mnt/archive/film", "Stage the whole file"),
             new CliExample("stage -V 5 -o 1M -l 64K part /mnt/archive/film", "Stage 64 KiB from \"part\" at 1 MiB"));
         command.Notes.Add(VersionNote);
+        command.Notes.Add("An empty range succeeds with any VERSION.");
         command.Notes.Add(
             "ARCHIVE is always read from its start; --offset applies to FILE. The block size is 4096 bytes.");
         var (version, offset, length) = AddRange(command, "[default: 0]", "[default: the size of ARCHIVE]");
@@ -117,6 +118,7 @@ internal static class ContentsCommands
             "Turns offline blocks of a file into holes, for example to restore a sparse file.",
             new CliExample("punch-offline -V 5 -o 4K -l 8K /mnt/archive/film", "Punch the second and third block"));
         command.Notes.Add(VersionNote);
+        command.Notes.Add("An empty range succeeds with any VERSION.");
         var (version, offset, length) = AddRange(command, "Required.", "Required.");
         var file = command.AddOperand("FILE", "A file of a mounted volume.");
         command.OnRun(async (parse, console, cancellationToken) =>

@@ -24,7 +24,8 @@ internal static class CleanCommand
             host,
             "clean",
             "Deletes the copies of data that was deleted or overwritten before the retention period, unless a rule, "
-            + "a restore or another volume needs them. \"run\" does this automatically every clean.everyHours.");
+            + "a restore or another volume keeps them. Data in a container stays until that is repacked or deleted, "
+            + "and data on tape until the cartridge is reused. \"run\" cleans automatically every clean.everyHours.");
         _ = command.AddConfig();
         var dryRun = command.AddFlag("--dry-run", "List what would be deleted, but change nothing.");
         var list = command.AddFlag("--list", "List what is deleted.");
@@ -33,8 +34,9 @@ internal static class CleanCommand
             "Also count the time in which no archiver ran, or a clock jumped, toward the retention and every --keep.");
         var full = command.AddFlag(
             "--full",
-            "Examine all inodes, not only those that have changed, and look for copies without a record. An "
-            + "interrupted sweep is resumed, not repeated.");
+            "Examine all inodes, not only those that have changed, and from archive format 4, look for copies "
+            + "without a record. An interrupted sweep of a large catalogue is resumed, except with --shorten or "
+            + "--trust-clock.");
         var surplus = command.AddFlag(
             "--drop-surplus", "Also delete copies from stores that their rule no longer names, if all others count.");
         var shorten = command.AddValue<string[]>(

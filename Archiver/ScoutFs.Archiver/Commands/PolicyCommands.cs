@@ -72,14 +72,14 @@ internal static class PolicyCommands
         var release = command.AddValue<string?>(
             "--release",
             "WHEN",
-            "never, when-full, or an age such as 12h or 30d: when a file has been unused for so long, however full "
-            + "the volume is.");
+            "never, when-full, or an age such as 12h or 30d: a file is due for release so long after its last "
+            + "recorded use, however full the volume is.");
         var copy = command.AddValue<string?>("--copy", "yes|no", "Whether the data of the files is archived.");
         _ = copy.AcceptOnlyFromAmong("yes", "no");
         var stores = command.AddValue<string?>(
             "--stores", "NAMES", "The stores that get copies, separated by commas, or all. The first store gets all.");
         var keep = command.AddValue<string?>(
-            "--keep", "AGE", "Keep deleted and overwritten files for at least this long, such as 90d or 10y.");
+            "--keep", "AGE", "A longer retention period for deleted and overwritten files, such as 90d or 10y.");
         var (dryRun, json) = AddCommon(command);
         return command.WithSession(async (session, parse, end) =>
         {

@@ -73,9 +73,11 @@ internal sealed partial class ReferencePageTests
         ("archive.smallFileSize", "Greatest size of a file in a container, at most `4M`. 0: no containers.", null),
         ("archive.containerSize", "Greatest size of a [container](archive-layout.md#containers), `16M` to `4G`. It "
             + "takes effect from archive format 4.", null),
-        ("archive.readBack", "Reads and verifies each new copy before it counts as a copy.", null),
+        ("archive.readBack", "Reads and verifies each new copy before it is recorded, unless the store makes it "
+            + "[cold](archiver-behavior.md#cold-storage) immediately.", null),
         ("release.startPercent", "Usage of the data device at which releasing starts.", null),
-        ("release.stopPercent", "Usage at which releasing stops; at most `startPercent`.", null),
+        ("release.stopPercent", "Usage at which releasing for space stops, unless a waiting call needs more; at most "
+            + "`startPercent`.", null),
         ("release.emergencyPercent", "From this usage, or while a call waits for space, a release ignores "
             + "`minAgeHours` if it finds no other file. 0: never.", null),
         ("release.minAgeHours", "Files whose [last use](archiver-behavior.md#releasing) is more recent stay online, "
