@@ -40,6 +40,15 @@ internal sealed class FinishedDirectories(IArchiveVolume volume, Action<string> 
             _changed[made] = true;
     }
 
+    /// <summary>Checks the root. In a first run, makes sure that it does not look finished already.</summary>
+    public async Task InspectRootAsync(InodeRecord root, CancellationToken end)
+    {
+        const ulong ino = InodeState.RootIno;
+        await InspectAsync(ino, root, end);
+        if (!IsRepeat && await volume.PeekAsync([ino], end) is [var found] && found.Inode.Crtime == root.Crtime)
+            await volume.RestoreAsync(ino, root with { Crtime = new(root.Crtime.Seconds + 1, 0) }, end);
+    }
+
     /// <summary>Whether the entries of a directory have changed since it was finished.</summary>
     public bool HasChanged(ulong made) => _changed.ContainsKey(made);
 

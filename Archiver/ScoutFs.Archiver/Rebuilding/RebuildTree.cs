@@ -75,7 +75,7 @@ internal sealed class RebuildTree(
 
         Directories.Seal();
         if (Directories.Find(RootIno) is { } root)
-            await Finished.InspectAsync(RootIno, root, cancellationToken);
+            await Finished.InspectRootAsync(root, cancellationToken);
         Names.SeeSorted(hashes.Read(), cancellationToken);
         if (Names.AnyContested)
         {
