@@ -5,6 +5,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Files;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
@@ -82,7 +83,7 @@ internal sealed class HistorySearch(IArchiveVolume volume, CatalogueScan catalog
         string path, CancellationToken cancellationToken)
     {
         if (Catalogue.User is { } user)
-            return (await FindAsync(user, cancellationToken), NotOfUser);
+            return await FindAsync(user, cancellationToken);
         if (await volume.SplitAsync(path, cancellationToken) is not { } names)
             return (null, "The path is outside the configured volume.");
         var rules = (await volume.GetNamesAsync(cancellationToken)).Local;
@@ -93,15 +94,16 @@ internal sealed class HistorySearch(IArchiveVolume volume, CatalogueScan catalog
             history = await PathHistory.FindAsync(Catalogue, names, rules, cancellationToken);
         }
 
-        if (history.Versions.Any())
-            return (history, "");
-
         // The catalogue may not know yet that a directory on the way was renamed. Its inode number is the same.
         var (directory, below) = IsOwn ? await volume.FindNearestDirectoryAsync(path, cancellationToken) : (null, []);
-        if (directory is { Ino: not InodeState.RootIno })
+        if (!history.Versions.Any() && directory is { Ino: not InodeState.RootIno })
             history = await PathHistory.FindAsync(Catalogue, directory.Ino, below, rules, cancellationToken);
         if (history.Versions.Any())
-            return (history, "");
+        {
+            UserScope.Way nearest = new(directory?.Ino ?? InodeState.RootIno, [.. names.TakeLast(below.Count)]);
+            return await ConfirmAsync(history, InodeState.RootIno, nearest, rules, cancellationToken);
+        }
+
         return (null, IsOwn && await volume.FindAsync(path, cancellationToken) is not null
             ? "The catalogue does not have this path yet. If the file was renamed, use its old path, or run "
                 + "\"scoutfs-archiver archive\" on it first."
@@ -109,7 +111,8 @@ internal sealed class HistorySearch(IArchiveVolume volume, CatalogueScan catalog
                 + "For the files of an earlier volume, use --from or \"rebuild\".");
     }
 
-    private async Task<PathHistory?> FindAsync(UserScope user, CancellationToken cancellationToken)
+    private async Task<(PathHistory? History, string Failure)> FindAsync(
+        UserScope user, CancellationToken cancellationToken)
     {
         // The exact spelling comes first, because a Linux node may have created several.
         var local = (await volume.GetNamesAsync(cancellationToken)).Local;
@@ -122,11 +125,50 @@ internal sealed class HistorySearch(IArchiveVolume volume, CatalogueScan catalog
                 if (!history.Versions.Any())
                     continue;
                 Source = way;
-                return history;
+                return await ConfirmAsync(history, way.Directory, user.Sources[^1], rules, cancellationToken);
             }
         }
 
-        return null;
+        return (null, NotOfUser);
+    }
+
+    // Refuses a history if a directory below top, up from the nearest one that exists, brings other versions to the
+    // path as soon as its present name is archived.
+    private async Task<(PathHistory? History, string Failure)> ConfirmAsync(
+        PathHistory history, ulong top, UserScope.Way nearest, NameRules rules, CancellationToken end)
+    {
+        Dictionary<ulong, (LinkRecord Link, IReadOnlyList<string> Below)> unarchived = [];
+        var (ino, below) = nearest;
+        while (ino != top && ino != InodeState.RootIno
+            && await volume.PeekEachAsync([ino], null, end) is [{ Links: [var link, ..] }]
+            && unarchived.TryAdd(ino, (link, below)))
+            (ino, below) = (link.Directory, [RecordText.Decode(link.Name), .. below]);
+        if (unarchived.Count == 0)
+            return (history, "");
+
+        await using (var snapshot = await Catalogue.OpenAsync(end))
+        {
+            await foreach (var records in Catalogue.ReadAsync(snapshot, KeyRanges.Of(unarchived.Keys), end))
+            {
+                if (unarchived.TryGetValue(records[0].Ino, out var now) && records[^1].Links is [var last, ..]
+                    && (last.Directory, last.Name) == (now.Link.Directory, now.Link.Name))
+                    _ = unarchived.Remove(records[0].Ino);
+            }
+        }
+
+        foreach (var (directory, (entry, names)) in unarchived)
+        {
+            var other = await PathHistory.FindAsync(Catalogue, directory, names, rules, end);
+            if (other.Versions.Any()
+                && !other.Versions.Select(one => one.Id).SequenceEqual(history.Versions.Select(one => one.Id)))
+            {
+                return (null, $"The directory \"{RecordText.Decode(entry.Name)}\" was renamed or replaced, and that is "
+                    + "not archived yet, so this path could select another file. Wait until it is archived, or run "
+                    + "\"scoutfs-archiver archive\" on that directory.");
+            }
+        }
+
+        return (history, "");
     }
 
     // A file that exists beside the path under another spelling was made on Linux, and is no version of it.

@@ -205,6 +205,66 @@ internal sealed class PathHistoryTests
         Assert.That(IdAt(history!, long.MaxValue), Is.EqualTo("11.1"));
     }
 
+    [Test]
+    [Platform("Linux", Reason = "The simulated mount point is no absolute path on Windows.")]
+    public async Task Search_BelowADirectoryThatTookAnothersName_IsRefusedUntilThatIsArchived(
+        [Values("a", "a/sub", "a/sub/f")] string path, [Values] bool isUser, [Values] bool isRecorded)
+    {
+        var volume = MakeFolders((10, Root, "old"), (11, 10, "sub"), (20, Root, "a"), (21, 20, "sub"));
+        InodeRecord[] records =
+        [
+            Directory(10, Root, "a", 10), Directory(11, 10, "sub", 10), File(12, 11, "f", 10),
+            Directory(21, 20, "sub", 10), File(22, 21, "f", 10),
+            .. isRecorded || path == "a" ? [Directory(20, Root, "b", 10)] : (InodeRecord[])[],
+        ];
+        var (history, failure) = await SearchAsync(volume, path, isUser, records);
+        Assert.That(history, Is.Null);
+        Assert.That(failure, Does.Contain("not archived yet"));
+
+        (history, _) = await SearchAsync(
+            volume, path, isUser, [.. records, Directory(10, Root, "old", 20), Directory(20, Root, "a", 20)]);
+        Assert.That(history!.At(long.MaxValue)!.Ino, Is.EqualTo(19 + path.Split('/').Length));
+    }
+
+    [Test]
+    [Platform("Linux", Reason = "The simulated mount point is no absolute path on Windows.")]
+    public async Task Search_BelowADirectoryThatBringsNoOtherVersion_FindsTheFile(
+        [Values("new", "renamed", "renamed back")] string kind, [Values] bool isUser)
+    {
+        var volume = MakeFolders((kind == "renamed back" ? 10UL : 20, Root, "a"));
+        var other = kind == "renamed" ? Directory(20, Root, "b", 10) : Directory(10, Root, "b", 20);
+        var (history, _) = await SearchAsync(
+            volume, "a/f", isUser, Directory(10, Root, "a", 10), File(12, 10, "f", 10), other);
+        Assert.That(IdAt(history!, long.MaxValue), Is.EqualTo("12.1"));
+    }
+
+    private static SimulatedVolume MakeFolders(params (ulong Ino, ulong Parent, string Name)[] folders)
+    {
+        var volume = new SimulatedVolume();
+        foreach (var (ino, parent, name) in folders)
+        {
+            volume.Write(ino, name, []);
+            volume.SetMode(ino, 0x41ed);
+            volume.Rename(ino, name, parent);
+        }
+
+        return volume;
+    }
+
+    private static async Task<(PathHistory? History, string Failure)> SearchAsync(
+        SimulatedVolume volume, string path, bool isUser, params InodeRecord[] records)
+    {
+        var archive = new SimulatedArchive();
+        _ = await WriteAsync(archive, records);
+        string full = Path.Join(volume.MountPoint, path);
+        var (nearest, below) = await volume.FindNearestDirectoryAsync(full, CancellationToken.None);
+        var catalogue = new CatalogueScan(archive.Store, SimulatedVolume.Fsid)
+        {
+            User = isUser ? new UserScope(0, [0], [new(Root, path.Split('/')), new(nearest!.Ino, below)]) : null,
+        };
+        return await new HistorySearch(volume, catalogue, catalogue.Number).FindAsync(full, CancellationToken.None);
+    }
+
     private static string IdAt(PathHistory history, long time) => ArchivedVersion.IdOf(history.At(time)!);
 
     private static async Task<PathHistory> FindAsync(string path, params InodeRecord[] records) =>
