@@ -25,7 +25,7 @@ internal sealed class RecordedPaths(IArchiveVolume volume, ArchiveView store, ul
     // The directories that paths have led through since the last check for moves, and those of them that existed.
     private readonly Dictionary<ulong, LinkRecord?> _links = [];
     private readonly HashSet<ulong> _existing = [];
-    private readonly Dictionary<ulong, LinkRecord[]> _recorded = [];
+    private readonly Dictionary<ulong, RecordedLink[]> _recorded = [];
     private bool _hasMetDamage;
 
     /// <summary>The path of an entry; null if a directory on the way is unknown.</summary>
@@ -43,9 +43,9 @@ internal sealed class RecordedPaths(IArchiveVolume volume, ArchiveView store, ul
         return null;
     }
 
-    /// <summary>The paths of an entry under all names that its directories have had. Null stands for unknown ones.
-    /// </summary>
-    public async Task<List<string?>> ListAllAsync(LinkRecord entry, CancellationToken cancellationToken)
+    /// <summary>The paths of an entry under all names that its directories may have had since a seq. Null stands for
+    /// unknown ones.</summary>
+    public async Task<List<string?>> ListAllAsync(LinkRecord entry, ulong seq, CancellationToken cancellationToken)
     {
         List<string?> paths = [];
         var open = new Stack<(LinkRecord? Link, string Below)>([(entry, "")]);
@@ -61,7 +61,8 @@ internal sealed class RecordedPaths(IArchiveVolume volume, ArchiveView store, ul
             }
 
             var current = await FindLinkAsync(directory, cancellationToken);
-            var recorded = await ListRecordedAsync(directory, cancellationToken);
+            var recorded = (await ListRecordedAsync(directory, cancellationToken))
+                .Where(one => seq <= one.EndSeq).Select(one => one.Link);
             foreach (var above in recorded.Append(current).DistinctBy(one => (one?.Directory, one?.Name)))
                 open.Push((above, path));
         }
@@ -99,13 +100,13 @@ internal sealed class RecordedPaths(IArchiveVolume volume, ArchiveView store, ul
         if (_links.TryGetValue(directory, out var known))
             return known;
         if (await volume.PeekEachAsync([directory], null, end) is not [{ Links: [var link, ..] }])
-            return _links[directory] = (await ListRecordedAsync(directory, end)).LastOrDefault();
+            return _links[directory] = (await ListRecordedAsync(directory, end)).LastOrDefault()?.Link;
         _ = _existing.Add(directory);
         return _links[directory] = link;
     }
 
     // The oldest first.
-    private async Task<LinkRecord[]> ListRecordedAsync(ulong directory, CancellationToken end)
+    private async Task<RecordedLink[]> ListRecordedAsync(ulong directory, CancellationToken end)
     {
         if (_recorded.TryGetValue(directory, out var known))
             return known;
@@ -117,12 +118,17 @@ internal sealed class RecordedPaths(IArchiveVolume volume, ArchiveView store, ul
             store, fsid, new KeyRanges([(Math.Max(first, 1), first + InodesOfRead - 1)]), end);
         await foreach (var records in catalogue.ReadInodesAsync(_ => _hasMetDamage = true, end))
         {
-            var links = records.Where(one => one.Links.Count > 0 && one.ToState().IsDirectory)
-                .Select(one => one.Links[0]).Reverse().DistinctBy(link => (link.Directory, link.Name)).Reverse();
+            var links = records.Index().Where(one => one.Item.Links.Count > 0 && one.Item.ToState().IsDirectory)
+                .Select(one => new RecordedLink(
+                    one.Item.Links[0], records.ElementAtOrDefault(one.Index + 1)?.Seq ?? ulong.MaxValue))
+                .Reverse().DistinctBy(one => (one.Link.Directory, one.Link.Name)).Reverse();
             if (links.ToArray() is [_, ..] some)
                 _recorded[records[0].Ino] = some;
         }
 
         return _recorded[directory];
     }
+
+    // A name of a directory, and a seq from which it no longer had it.
+    private sealed record RecordedLink(LinkRecord Link, ulong EndSeq);
 }

@@ -20,7 +20,8 @@ namespace ScoutFs.Archiver.Retention;
 /// <para>A file's record has its own period, so no change of a rule shortens it. All other inodes get the longest
 /// period of any rule that the catalogue still knows, because the paths of old files lead through them.</para>
 /// <para>A record can be older than a rule, or than the move of its folder. So it also gets the period that any set of
-/// rules since its time gives to its path. While the folder of such a rule is missing, earlier paths count too.</para>
+/// rules since its time gives to a path that it has had since. While the folder of such a rule is missing, earlier
+/// paths count too.</para>
 /// <para>Each period has a <see cref="ClockLog"/> of its own, so a wrong clock expires nothing.</para>
 /// </remarks>
 /// <param name="volume">The volume.</param>
@@ -232,7 +233,7 @@ internal sealed class RuleRetention(
 
         List<string?> paths = [];
         foreach (var link in record.Links)
-            paths.AddRange(hasFolders ? [await _paths.FindAsync(link, end)] : await _paths.ListAllAsync(link, end));
+            paths.AddRange(await _paths.ListAllAsync(link, hasFolders ? record.Seq : 0, end));
         return paths;
     }
 

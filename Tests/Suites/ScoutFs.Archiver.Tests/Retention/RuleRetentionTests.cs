@@ -129,6 +129,38 @@ public sealed class RuleRetentionTests
     }
 
     [Test]
+    public async Task Clean_AfterAFolderLeftARule_KeepsOnlyWhatWasInIt(
+        [Values] bool isIncremental, [Values] bool isReplaced, [Values] bool isRenameArchived)
+    {
+        _site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        MakeFolder(20, "held");
+        MakeFolder(21, "inner", parent: 20);
+        _site.Volume.Rename(10, "file10", directory: 21);
+        var copy = await DeleteAsync();
+        await SetRuleAsync("hold", """{"path":"/held/","keep_days":3660}""");
+        await RunAsync("run --once");
+        _site.Volume.Rename(isReplaced ? 20UL : 21, "old");
+        if (isReplaced)
+            MakeFolder(22, "held");
+        CopyRecord? later = null;
+        if (isRenameArchived)
+        {
+            await RunAsync("run --once");
+            _site.Write(30);
+            _site.Volume.Rename(30, "later", directory: 21);
+            await RunAsync("run --once");
+            later = await _site.CopyOfAsync(30);
+            _site.Volume.Delete(30);
+            await RunAsync("clean");
+            _site.Time.Advance(TimeSpan.FromDays(5));
+        }
+
+        await CleanAsync(isIncremental);
+        Assert.That(await HasVersionAsync(copy));
+        Assert.That(later is null || !await HasVersionAsync(later));
+    }
+
+    [Test]
     public async Task Clean_WithAnUnknownRule_DeletesNothing([Values] bool isRunning)
     {
         var copy = await DeleteFilesAsync("");
