@@ -1,7 +1,9 @@
+using System;
 using System.Collections.Generic;
 using System.Globalization;
 using System.Text;
 using ScoutFs.Archiver.Volumes;
+using static ScoutFs.AdminApi.ModeBits;
 
 namespace ScoutFs.Archiver.Files;
 
@@ -15,12 +17,19 @@ internal sealed record RestoreMarker(ulong Ino, string Request)
     /// <summary>Name of the xattr.</summary>
     public const string Xattr = "scoutfs.hide.archiver-restoring";
 
+    // The end of the value, by phase.
+    private static readonly string[] Suffixes = ["", " opening", " open"];
+
+    /// <summary>How far the command has got.</summary>
+    public RestorePhase Phase { get; init; }
+
     /// <summary>The marker among the xattrs of an inode; null: there is none.</summary>
     public static RestoreMarker? Of(IReadOnlyDictionary<string, byte[]>? xattrs) =>
         xattrs?.GetValueOrDefault(Xattr) is { } value
         && Encoding.UTF8.GetString(value).Split(' ', 2) is [var number, var request]
         && ulong.TryParse(number, CultureInfo.InvariantCulture, out ulong ino)
-            ? new RestoreMarker(ino, request)
+        && Array.FindLastIndex(Suffixes, suffix => request.EndsWith(suffix, StringComparison.Ordinal)) is var phase
+            ? new RestoreMarker(ino, request[..^Suffixes[phase].Length]) { Phase = (RestorePhase)phase }
             : null;
 
     /// <summary>Whether an inode is as <see cref="IArchiveVolume.CreateAsync"/> leaves it: empty, and for root
@@ -32,6 +41,10 @@ internal sealed record RestoreMarker(ulong Ino, string Request)
         return mode is PrivateFile or PrivateDirectory && uid == 0 && size == 0;
     }
 
+    /// <summary>Whether the directory that has this marker is still closed to all but root.</summary>
+    public bool IsClosed(InodeState directory) =>
+        Phase != RestorePhase.Open && directory.Uid == 0 && (directory.Mode & OthersAccess) == 0;
+
     /// <summary>Value of the xattr.</summary>
-    public byte[] ToBytes() => Encoding.UTF8.GetBytes($"{Ino} {Request}");
+    public byte[] ToBytes() => Encoding.UTF8.GetBytes($"{Ino} {Request}{Suffixes[(int)Phase]}");
 }

@@ -35,6 +35,10 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     /// <summary>The top directory exists, with its <see cref="RestoreMarker"/>, and its tree is completed.</summary>
     public bool IsResuming { get; init; }
 
+    /// <summary>The top of a tree that an interrupted command has created in full. Users may have changed the tree
+    /// since, so nothing is created in it.</summary>
+    public (InodeState Inode, RestorePhase Phase)? CreatedTop { get; init; }
+
     /// <summary>Nothing is created, but all is reported as if it were.</summary>
     public bool IsDry { get; init; }
 
@@ -65,6 +69,8 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     /// <summary>Receives the relative path of each entry that is restored or fails, from any thread.</summary>
     public Action<string> Selected { get; init; } = _ => { };
 
+    private bool Creates => !IsDry && CreatedTop is null;
+
     /// <summary>Restores anything but a directory.</summary>
     /// <returns>The new inode.</returns>
     /// <exception cref="VolumeCallException">The name exists, or the volume refused a step.</exception>
@@ -72,6 +78,8 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     {
         if (WhyNotRestore(record) is { } reason)
             throw new VolumeCallException(VolumeFault.Gone, reason);
+        if (CreatedTop is not null)
+            return 0;
         if (Copies is not null && record.Copy is { } copy
             && await Copies.IsThereAsync(copy, end) is not true and var isThere)
         {
@@ -114,7 +122,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         for (int i = 0; i < made.Count; i++)
         {
             var parent = made[i];
-            if (parent.Entries is null && !IsDry)
+            if (parent.Entries is null && Creates)
             {
                 await _twins.PlaceAsync(
                     parent.Record.Ino,
@@ -151,13 +159,15 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
             if (places.Count > 0 && !record.ToState().IsDirectory)
                 await TryAsync(places[0].Path, () => FillAsync(record, places, end));
         });
-        foreach (var (record, ino, path) in Enumerable.Reverse(made).Where(one => one.Entries is null))
+        foreach (var directory in Enumerable.Reverse(made).Where(one => one.Entries is null && CreatedTop is null))
         {
             if (!IsDry)
-                await TryAsync(path, () => restorer.CompleteAsync(ino, record, hasSize: false, cancellationToken));
-            Created(new NamedFile(path, ino, IsOperand: false), record);
+                await TryAsync(directory.Shown, () => CompleteAsync(directory, marker, cancellationToken));
+            Created(new NamedFile(directory.Shown, directory.Ino, IsOperand: false), directory.Record);
         }
 
+        if (!IsDry && CreatedTop is ({ Uid: 0 }, RestorePhase.Opening))
+            await TryAsync(place.Path, () => CompleteAsync(made[0], marker, cancellationToken));
         if (!IsDry && await archive(made[0].Ino) && !_isRepeatable)
         {
             foreach (ulong ino in _marked)
@@ -169,11 +179,38 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         async Task<Made> OpenDirectoryAsync(InodeRecord record, Place at, bool isTop)
         {
             var own = marker with { Ino = record.Ino };
+            if (isTop && CreatedTop is var (inode, phase))
+                return await MakeDirectoryAsync(record, at with { Existing = inode.Ino }, own with { Phase = phase });
             return at.Existing == 0
                 ? await MakeDirectoryAsync(record, at, isTop || at.IsBesideOthers ? own : null)
                 : await EnterAsync(record, at, own, rules, cancellationToken);
         }
     }
+
+    // Gives a new directory its owner and permissions, and so gives users access.
+    private async Task CompleteAsync(Made directory, RestoreMarker marker, CancellationToken end)
+    {
+        bool isWhole = directory.IsMarked && !_isRepeatable;
+        marker = marker with { Ino = directory.Record.Ino };
+        if (isWhole)
+            await MarkAsync(directory.Ino, marker with { Phase = RestorePhase.Opening });
+        try
+        {
+            _ = await restorer.CompleteAsync(directory.Ino, directory.Record, hasSize: false, end);
+        }
+        catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Refused && !directory.IsMarked)
+        {
+            // It stays closed in a tree that is opened, where only a marker lets a later command complete it.
+            await MarkAsync(directory.Ino, marker);
+            throw;
+        }
+
+        if (isWhole)
+            await MarkAsync(directory.Ino, marker with { Phase = RestorePhase.Open });
+    }
+
+    private Task MarkAsync(ulong ino, RestoreMarker marker) =>
+        volume.SetXattrAsync(ino, RestoreMarker.Xattr, marker.ToBytes(), CancellationToken.None);
 
     private InodeRecord Adapt(InodeRecord record) =>
         (User?.Strip(record) ?? record) with { Atime = new RecordTime(now, 0) };
@@ -284,12 +321,13 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     {
         if (await volume.DescribeAsync([place.Existing], cancellationToken) is not [{ Inode.IsDirectory: true } found])
             throw new VolumeCallException(VolumeFault.Changed, "A file has the name of this directory. Rename it.");
-        var (inode, isMarked) = (found.Inode, RestoreMarker.Of(found.Xattrs) == marker);
+        var (inode, left) = (found.Inode, RestoreMarker.Of(found.Xattrs));
+        bool isMarked = (left?.Ino, left?.Request) == (marker.Ino, marker.Request);
 
         // After a rollback, another directory may have the same inode number.
         bool isOther = User is null && (inode.Ino, inode.Crtime) != (record.Ino, record.Crtime);
         bool isBlank = isOther && RestoreMarker.IsBlank(inode.Mode, inode.Uid, inode.Size);
-        if (isBlank || (isMarked && inode.Uid == 0 && (inode.Mode & OthersAccess) == 0))
+        if (isBlank || (isMarked && left!.IsClosed(inode)))
             return await MakeDirectoryAsync(record, place with { IsResumed = true }, marker);
         if (User is not null && !place.IsWritable
             && (inode.Uid != User.Uid || (inode.Mode & OwnerAccess) != OwnerAccess))
@@ -388,16 +426,16 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         // The record may itself be of a partial tree.
         var xattrs = record.Xattrs?.Where(xattr => xattr.Key != RestoreMarker.Xattr).ToDictionary();
         record = User?.Strip(record) ?? record with { Xattrs = xattrs };
-        ulong ino = IsDry || place.Existing != 0
+        ulong ino = !Creates || place.Existing != 0
             ? place.Existing
             : (await CreateAsync(record, [place], CancellationToken.None)).Ino;
         if (marker is not null && !IsDry)
         {
-            await volume.SetXattrAsync(ino, RestoreMarker.Xattr, marker.ToBytes(), CancellationToken.None);
+            await MarkAsync(ino, marker);
             _marked.Add(ino);
         }
 
-        return new Made(record, ino, place.Path) { IsResumed = place.IsResumed };
+        return new Made(record, ino, place.Path) { IsResumed = place.IsResumed, IsMarked = marker is not null };
     }
 
     private async Task<MadeInode> CreateAsync(InodeRecord record, IReadOnlyList<Place> places, CancellationToken end)
@@ -455,6 +493,8 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         public Dictionary<string, byte[]>? Markers { get; init; }
 
         public bool IsResumed { get; init; }
+
+        public bool IsMarked { get; init; }
 
         public Place PlaceOf(LinkRecord link, NameRules rules)
         {

@@ -131,6 +131,12 @@ internal sealed class PathRestore(
             : null;
         if (interrupted is not null && interrupted.Request != Request)
             return $"{target} is from an unfinished restore with other options. Repeat that command, or delete it.";
+        if (interrupted is { Phase: RestorePhase.Creating } && !interrupted.IsClosed(existing!) && !wanted.IsFilling)
+        {
+            return $"{target} is from an unfinished restore, but users have had access to it. To restore all that it "
+                + "lacks, including what they have deleted, add --missing.";
+        }
+
         bool isBlank = User is null && existing is { IsDirectory: true }
             && RestoreMarker.IsBlank(existing.Mode, existing.Uid, existing.Size);
         if (existing is not null && interrupted is null && !isBlank && !wanted.IsFilling)
@@ -187,7 +193,7 @@ internal sealed class PathRestore(
             };
             if (wanted.Version is null)
                 place.Unfinished?.ThrowIfMatches(record);
-            await RestoreAsync(path, history, record, place, existing is not null && !isFilling, cancellationToken);
+            await RestoreAsync(path, history, record, place, existing, interrupted, cancellationToken);
             await ReportUnarchivedAsync(path, record, cancellationToken);
 
             // Without rules, the versions of a file expire from the oldest on. So one that is left is right, if no
@@ -264,7 +270,8 @@ internal sealed class PathRestore(
         PathHistory history,
         InodeRecord record,
         TreeRestore.Place place,
-        bool isResuming,
+        InodeState? existing,
+        RestoreMarker? interrupted,
         CancellationToken cancellationToken)
     {
         // First, so that nothing is created if the store must be repaired.
@@ -288,11 +295,16 @@ internal sealed class PathRestore(
         long now = session.Time.GetUtcNow().ToUnixTimeSeconds();
         var restore = new TreeRestore(session.Volume, restorer, now, output.Fail)
         {
-            IsResuming = isResuming,
+            IsResuming = existing is not null && place.Existing == 0,
+            CreatedTop = interrupted is { Phase: not RestorePhase.Creating } && !wanted.IsFilling
+                ? (existing!, interrupted.Phase)
+                : null,
             IsDry = wanted.IsDry,
             Copies = wanted.IsDry ? new(FileOperations.ContentsOf(session)) : null,
             User = User,
-            SkipsMoved = search.IsOwn && wanted.At is null && wanted.Version is null,
+
+            // An unfinished copy of a tree lacks files whose originals exist.
+            SkipsMoved = search.IsOwn && wanted.At is null && wanted.Version is null && interrupted is null,
             Created = NoteCreated,
             Kept = output.Add,
             Report = output.Note,
@@ -325,8 +337,10 @@ internal sealed class PathRestore(
             }
 
             var found = wanted.IsDry ? [] : await session.Volume.DescribeAsync(restore.Marked, cancellationToken);
-            if (found.Any(directory => RestoreMarker.Of(directory.Xattrs) is not null))
-                output.Note($"{place.Path} is unfinished. Correct the cause, and repeat the command to resume.");
+            var left = found.Select(directory => RestoreMarker.Of(directory.Xattrs)?.Phase).ToList();
+            string how = left.Contains(RestorePhase.Creating) ? " with --missing" : "";
+            if (left.Exists(phase => phase is not null))
+                output.Note($"{place.Path} is unfinished. Correct the cause, and repeat the command{how} to resume.");
             else if (archiving is not null && found.Count > 0)
                 await archiving.RunAsync(found, (_, one) => output.Fail(place.Path, one.Message!), cancellationToken);
         }
