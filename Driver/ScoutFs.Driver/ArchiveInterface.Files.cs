@@ -4,6 +4,7 @@ using System.Numerics;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 
@@ -21,9 +22,20 @@ public sealed partial class ArchiveInterface
             return (FsError.None, 0);
         if (!FileSystem.IsBlockRange(release.Offset, release.Length) || !call.Caller.HasOpenFor(OpenUses.Write))
             return (FsError.Invalid, 0);
+        if (await CheckRetentionAsync(call) is not FsError.None and var refusal)
+            return (refusal, 0);
 
         return (await _files.ReleaseAsync(
             call.Ino, release.Offset, release.Length, release.DataVersion, call.Cancelled), 0);
+    }
+
+    // Unlike in Linux scoutfs, only an administrator may release or stage a retained file: these calls can replace its
+    // data, and leave its data_version and mtime as they are.
+    private async ValueTask<FsError> CheckRetentionAsync(ArchiveCall call)
+    {
+        var (error, inode) = await _fs.GetAttributesAsync(call.Ino, call.Cancelled);
+        bool isRefused = error == FsError.None && InodeAccess.IsRetained(inode) && !call.Caller.IsAdministrator;
+        return isRefused ? FsError.NotPermitted : error;
     }
 
     private async ValueTask<(FsError Error, int Result)> StageAsync(ArchiveCall call, ArchiveStage stage)
@@ -56,6 +68,10 @@ public sealed partial class ArchiveInterface
                 break;
             }
 
+            // For each chunk, because retention may be set during a long call.
+            error = await CheckRetentionAsync(call);
+            if (error != FsError.None)
+                break;
             (error, int staged) = await _fs.StageAsync(
                 call.Ino, stage.Offset + (ulong)done, bytes, stage.DataVersion, call.Cancelled);
             done += staged;
@@ -80,9 +96,11 @@ public sealed partial class ArchiveInterface
         var error = call.Caller.FindOpenFile(move.FromHandle, out ulong fromIno);
         if (error == FsError.None && (fromIno == call.Ino || (move.Flags & ~ArchiveMoveBlocks.Stage) != 0))
             error = FsError.Invalid;
+        bool isStaging = move.Flags != 0;
+        if (error == FsError.None && isStaging)
+            error = await CheckRetentionAsync(call);
         if (error != FsError.None)
             return (error, 0);
-        bool isStaging = move.Flags != 0;
         bool isPermitted = await call.Caller.MayWriteAsync(call.Ino, call.Cancelled)
             && await call.Caller.MayWriteAsync(fromIno, call.Cancelled);
         var blocks = new BlockMove(

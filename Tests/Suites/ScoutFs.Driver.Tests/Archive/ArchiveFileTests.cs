@@ -2,6 +2,7 @@ using System;
 using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
@@ -341,6 +342,36 @@ internal sealed class ArchiveFileTests : ArchiveFixture
         Assert.That(await reading, Is.EqualTo((FsError.None, 9000)));
         Assert.That(read, Is.EqualTo(contents));
         Assert.That(Dropped, Is.EqualTo(new[] { $"{from} 0+9000", $"{to}" }));
+    }
+
+    [Test]
+    public async Task ReleaseAndStage_UnderRetention_NeedAnAdministrator(
+        [Values(ArchiveRequest.Release, ArchiveRequest.Stage, ArchiveRequest.MoveBlocks)] ArchiveRequest request,
+        [Values] bool isRetained,
+        [Values] bool isAdministrator)
+    {
+        byte[] contents = Random(9000);
+        ulong ino = await MakeFileAsync("f", [.. Enumerable.Reverse(contents)]);
+        Caller.Files[3] = await MakeFileAsync("from", contents);
+        ulong version = await VersionAsync(ino);
+        if (request == ArchiveRequest.MoveBlocks)
+            Assert.That(await ReleaseAsync(ino, 0, 3 * Block, version), Is.EqualTo(Done()));
+        _ = await Fs.RestoreAsync(ino, new ArchiveAttributes { IsRetained = isRetained }, None);
+        ulong offlineBlocks = (await InodeAsync(ino)).OfflineBlocks;
+
+        Caller.IsAdministrator = isAdministrator;
+        var move = new ArchiveMoveBlocks { FromHandle = 3, Length = 9000, Flags = 1, DataVersion = version };
+        var (error, _) = await (request switch
+        {
+            ArchiveRequest.Release => ReleaseAsync(ino, 0, 3 * Block, version),
+            ArchiveRequest.Stage => StageAsync(ino, Put(contents), 0, 9000, version),
+            _ => TryAsync(request, ino, move),
+        });
+        bool isChanged = (await InodeAsync(ino)).OfflineBlocks != offlineBlocks
+            || (offlineBlocks == 0 && (await ContentsAsync(ino)).SequenceEqual(contents));
+        Assert.That(
+            (error, isChanged),
+            Is.EqualTo(isRetained && !isAdministrator ? (FsError.NotPermitted, false) : (FsError.None, true)));
     }
 
     [Test]
