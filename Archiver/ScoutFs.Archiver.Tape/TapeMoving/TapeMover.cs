@@ -66,12 +66,19 @@ internal sealed class TapeMover(
         _ = needsMark ? await cache.RequireStoreIdAsync(end) : await cache.FindStoreIdAsync(end);
         if (detaches && (await cache.ReadStatusAsync(end)).Time is null)
             throw TapePool.Refusal($"Nothing was started. {TapeHealth.NoMover}");
-        bool isDetached = false;
+        bool isOwned = false, isDetached = false;
         try
         {
             await cache.WriteAsync(TapeJob.Folder + id, job, TapeJson.Default.TapeJob, end);
             await Concurrency.RaceAsync(
                 [AwaitReplyAsync, token => RunAsync(isService: false, id, needsMark, token)], end);
+        }
+        catch (Exception) when (isOwned && !end.IsCancellationRequested)
+        {
+            isDetached = true;
+            finish(new("", false, $"The job {id} stays with the archiver, although this command has failed. "
+                + "See \"scoutfs-archiver tape jobs\"."));
+            throw;
         }
         finally
         {
@@ -92,7 +99,8 @@ internal sealed class TapeMover(
                     finish(result);
                 if (reply is { IsDone: true })
                     return;
-                isDetached = detaches && reply is { IsOwned: true };
+                isOwned |= reply is { IsOwned: true };
+                isDetached = detaches && isOwned;
                 if (isDetached)
                 {
                     await medium.FlushAsync(token);

@@ -17,6 +17,7 @@ internal sealed class ServiceCases(TapeAdministrator admin) : TapeHistory(admin)
     public static IEnumerable<TapeCase> List() =>
     [
         Case("15-job/outlives-command-and-service", one => one.OutliveAsync()),
+        Case("15-job/outlives-failed-command", one => one.OutliveFailureAsync()),
         Case("15-job/cancel", one => one.CancelAsync()),
         Case("15-job/erasure-ends-with-command", one => one.KillReuseAsync()),
         Case("15-upkeep/verify", one => one.VerifyOnScheduleAsync(isDraining: false)),
@@ -56,6 +57,27 @@ internal sealed class ServiceCases(TapeAdministrator admin) : TapeHistory(admin)
         await World.PassAsync(TimeSpan.FromSeconds(40));
         _ = await ExpectAsync(0, "tape jobs", $"succeeded repack {First}");
         _ = await ExpectAsync(0, $"tape reuse {First}");
+        await EndAsync();
+    }
+
+    // Without a mover, a command on a node that does not reach the library fails.
+    private async Task OutliveFailureAsync()
+    {
+        await BeginAsync(Idle);
+        var service = await StartSlowServiceAsync();
+        Admin.Node = service.Node with { Mount = 1 };
+        _ = Room.Disconnected.Add(Admin.Node.Name);
+        var repack = Admin.Start($"tape repack {First}");
+        await World.PassAsync(TimeSpan.FromSeconds(10));
+        service.Job.Signal();
+        await Admin.WaitAsync(service);
+        await World.PassAsync(TimeSpan.FromSeconds(30));
+        Require(Cache.List("tape/jobs/").Any(), "a failed command deletes the job of the service", repack);
+        Require(repack.Job.ExitCode == 1 && Prints(repack, "stays with"), "a command does not name its job", repack);
+        (Admin.Node, Room.Mechanics) = (service.Node, new());
+        _ = Admin.Start("run");
+        await World.PassAsync(TimeSpan.FromSeconds(80));
+        _ = await ExpectAsync(0, "tape jobs", $"succeeded repack {First}");
         await EndAsync();
     }
 
