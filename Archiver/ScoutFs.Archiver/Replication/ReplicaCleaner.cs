@@ -58,14 +58,15 @@ internal sealed class ReplicaCleaner(ArchiveStore replica, ulong fsid, TimeProvi
         }
 
         var data = deleted.Where(StoreKeys.IsOfContents).ToList();
-        if (data.Count > 0 && await Retirement.ListUsersAsync(_first, fsid, cancellationToken) is [])
-        {
-            // The search for incomplete writes lists the whole store. In a large one it follows only a full merge.
-            bool listsStore = parts.Count < MaxSmallParts
-                || done.Any(part => PartName.TryParse(part)?.Level >= PartName.PurgedLevel);
-            await DeleteDataAsync(replica, data, listsStore, cancellationToken);
-        }
 
+        // An heir may use the data, so its tombstones wait until all heirs have expired.
+        if (data.Count == 0 || await Retirement.ListUsersAsync(_first, fsid, cancellationToken) is not [])
+            return done;
+
+        // The search for incomplete writes lists the whole store. In a large one it follows only a full merge.
+        bool listsStore = parts.Count < MaxSmallParts
+            || done.Any(part => PartName.TryParse(part)?.Level >= PartName.PurgedLevel);
+        await DeleteDataAsync(replica, data, listsStore, cancellationToken);
         return [.. done, .. data];
     }
 

@@ -5,6 +5,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Tests.Simulated;
@@ -190,6 +191,26 @@ internal sealed class ReplicatorTests(bool hasContainers)
         Assert.That(await site.RunOnceAsync());
         await AssertEqualAsync(site, [10]);
         Assert.That(site.KeysOf('c').Intersect(before).Count(), Is.EqualTo(hasContainers ? 0 : 1));
+        Assert.That(site.Disks['a'].Objects.Keys, Has.None.Contain("/deleted/"));
+    }
+
+    [Test]
+    public async Task Clean_BeforeAnHeirAppears_ReachesAStoreWhenTheHeirHasExpired()
+    {
+        const ulong Heir = 0xdef;
+        var site = await SimulatedSite.BeginAsync("ab", hasContainers);
+        string[] data = [.. site.KeysOf('b').Where(StoreKeys.IsOfContents)];
+        site.Volume.Delete(11);
+        site.Volume.Delete(12);
+        await site.CleanAsync();
+        await VolumeRecord.AddHeirAsync(site.Contents.Store, SimulatedVolume.Fsid, Heir, None);
+        Assert.That(await site.ReplicateAsync());
+        Assert.That(site.KeysOf('b'), Is.SupersetOf(data));
+
+        await new Retirement(SimulatedVolume.Fsid, 0, 0, HasExpired: true).WriteAsync(site.Contents.Store, Heir, None);
+        Assert.That(await site.ReplicateAsync());
+        await AssertEqualAsync(site, [10]);
+        Assert.That(site.KeysOf('b').Intersect(data).Count(), Is.EqualTo(hasContainers ? 0 : 1));
         Assert.That(site.Disks['a'].Objects.Keys, Has.None.Contain("/deleted/"));
     }
 
