@@ -324,7 +324,9 @@ internal sealed class ImportCopier
             }
             catch (Exception failure)
             {
-                _failure ??= ExceptionDispatchInfo.Capture(failure);
+                _failure ??= ExceptionDispatchInfo.Capture(failure is VolumeException fatal
+                    ? new VolumeException(fatal.Error, $"{ShownInVolume(job)}: {fatal.Message}")
+                    : failure);
                 await stop.CancelAsync();
             }
 
@@ -480,6 +482,10 @@ internal sealed class ImportCopier
         ulong ino, InodeItem inode, ImportNode node, byte[] linkTarget, CancellationToken stop)
     {
         if ((inode.Mode & FileMode.TypeMask) != node.Type || !IsSame(inode.Mtime, node.Mtime))
+            return false;
+
+        // An update would also change the names that are no longer links of this file.
+        if (inode.Nlink.Value > node.Nlink && !HasAttributes(inode, node))
             return false;
         return node.Type switch
         {

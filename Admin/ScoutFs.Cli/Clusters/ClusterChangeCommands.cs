@@ -56,7 +56,11 @@ internal static class ClusterChangeCommands
             new("renew", "Renews the certificates of all mounted nodes.")
             {
                 Examples = { new("cluster renew --dry-run /mnt/archive", "Check that automatic renewal will work") },
-                Notes = { "One mounted host needs the join token, which the first host keeps." },
+                Notes =
+                {
+                    "The host of one mounted user-mode node needs the join token, which the first host keeps. Under a "
+                    + "kernel-module leader, a node cannot reach other nodes that have no quorum slot.",
+                },
             },
             _ => new() { Kind = ChangeKind.Renew }),
         CreateRevoke(),
@@ -147,7 +151,12 @@ internal static class ClusterChangeCommands
             {
                 Options = { undo },
                 Examples = { new("cluster revoke /mnt/archive node4", "After that host was retired") },
-                Notes = { UnmountFirst, "Also take the disks away from the host." },
+                Notes =
+                {
+                    UnmountFirst,
+                    "Also take the disks away from the host.",
+                    "Under a kernel-module leader, first unmount the other user-mode nodes that have no quorum slot.",
+                },
             },
             parse => new() { Kind = ChangeKind.Revoke, IsUndo = parse.GetValue(undo) },
             new Argument<string>("NAME") { Description = "Name in the host's certificate, as its status shows it." });

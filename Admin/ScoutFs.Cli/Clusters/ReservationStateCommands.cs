@@ -59,9 +59,9 @@ internal static class ReservationStateCommands
             {
                 "Afterwards every host can write to the disks. A fenced host that still has the volume mounted can "
                 + "then corrupt it: unmount there or restart it first.",
-                "Without --force it refuses while the volume records a mount or a disk has a key of unknown origin. "
-                + "Even with --force it refuses if it detects a running node, but it can miss a paused or fenced one "
-                + "on another host.",
+                "Without --force it removes nothing while the volume records a mount or a disk has a key of unknown "
+                + "origin. Even with --force it refuses if it detects a running node, but it can miss a paused or "
+                + "fenced one on another host.",
             },
         };
         command.Add(force);

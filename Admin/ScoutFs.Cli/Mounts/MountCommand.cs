@@ -47,8 +47,8 @@ internal static class MountCommand
                 + "every holder is down. Taking over from a running holder corrupts the volume.",
                 "On Windows, if the ScoutFs service is running and you are an elevated administrator, the service "
                 + "starts the node, unless SCOUTFSD, SCOUTFS_VOLUME_IS_COPY or SCOUTFS_ALLOW_NO_FENCING is set. A "
-                + "mount of the service survives logoff, and is restored after a node failure, until \"umount\" or "
-                + "until the service stops.",
+                + "mount of the service survives logoff, and lasts until \"umount\" or until the service stops. The "
+                + "service restarts a failed node, unless its configuration has become invalid.",
             },
             FindLastNote = static () => DaemonPath.Note,
         };

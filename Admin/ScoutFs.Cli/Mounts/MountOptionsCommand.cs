@@ -29,7 +29,7 @@ internal static class MountOptionsCommand
                 new("mount-options /mnt/archive", "List the options in effect"),
                 new("mount-options /mnt/archive lock_idle_count=20000", "Keep more idle locks"),
             },
-            Notes = { "A change applies to this mount only, until it is unmounted." },
+            Notes = { "A change applies to this mount only, until it is unmounted or its daemon restarts." },
         };
         command.Add(directory);
         command.Add(setting);

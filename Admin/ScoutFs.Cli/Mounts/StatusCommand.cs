@@ -42,7 +42,8 @@ internal static class StatusCommand
             },
             Notes =
             {
-                "Root sees the volumes of all users. Other users see only their own.",
+                "Root sees the volumes of all users. On Windows, an elevated administrator sees those of the service "
+                + "and of all elevated administrators. Other users see only their own.",
                 "The exit code is 1 if DIR is in no mounted volume, or if a node does not respond. An isolated volume "
                 + "counts as mounted, and its state shows the isolation.",
             },

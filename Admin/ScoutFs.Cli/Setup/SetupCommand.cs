@@ -65,6 +65,7 @@ internal static class SetupCommand
             Notes =
             {
                 "Requires administrator privileges.",
+                "--stop-service also succeeds if an unmount was forced or has failed.",
                 "--configuration and --restart-service also secure the service's folder: whatever other users could "
                 + "have written there is renamed to NAME.untrusted-ID.",
             },

@@ -172,6 +172,27 @@ internal sealed class VolumeImportTests
     }
 
     [Test]
+    [System.Runtime.Versioning.SupportedOSPlatform("linux")]
+    public async Task Import_FormerHardLinkWithAnotherMode_LeavesTheOtherName()
+    {
+        string tree = Directory.CreateDirectory(_images.InDirectory("tree")).FullName;
+        var (kept, split) = (Path.Combine(tree, "kept"), Path.Combine(tree, "split"));
+        await File.WriteAllTextAsync(kept, "same");
+        File.SetUnixFileMode(kept, UnixFileMode.UserRead);
+        File.SetLastWriteTimeUtc(kept, DateTime.UnixEpoch);
+        _ = File.CreateHardLink(split, kept);
+        _ = (await ImportAsync(tree, "/")).Expect(0);
+
+        File.Delete(split);
+        await File.WriteAllTextAsync(split, "same");
+        File.SetUnixFileMode(split, UnixFileMode.UserRead | UnixFileMode.OtherRead);
+        File.SetLastWriteTimeUtc(split, DateTime.UnixEpoch);
+        _ = (await ImportAsync(tree, "/")).Expect(0);
+        Assert.That((await RunAsync("stat", "--json", "/kept")).Output, Does.Contain("0o400"));
+        Assert.That((await RunAsync("stat", "--json", "/split")).Output, Does.Contain("0o404"));
+    }
+
+    [Test]
     public async Task Import_HardLinksOverOtherFiles_ReplacesThem()
     {
         string tree = _images.InDirectory("tree");
