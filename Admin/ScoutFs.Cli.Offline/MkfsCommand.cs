@@ -63,7 +63,7 @@ internal static class MkfsCommand
             Notes =
             {
                 "Each device or image file must be at least 64 GiB, unless -A is given. Images from --create are "
-                + "sparse and use disk space only as they are written.",
+                + "sparse: on a filesystem with sparse files, they use disk space only as they are written.",
             },
         };
         foreach (var option in new Option[] { slots, metaSize, dataSize, zone, version, force, small, create, json })
