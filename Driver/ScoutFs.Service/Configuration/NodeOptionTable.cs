@@ -212,9 +212,9 @@ internal static class NodeOptionTable
             "request_timeout_s", 0, 65_535,
             (options, value) => options with { RequestTimeoutSec = (int)value },
             options => (ulong)options.RequestTimeoutSec,
-            "FUSE request timeout, after which the kernel aborts the mount; lowered to fs.fuse.max_request_timeout, "
-            + "and at least 15. 0: that maximum, or 18 hours if only fs.fuse.default_request_timeout is set, otherwise "
-            + "none"),
+            "Linux 6.15 and later: FUSE request timeout, after which the kernel aborts the mount; lowered to "
+            + "fs.fuse.max_request_timeout, and at least 15. 0: that maximum, or 18 hours if only "
+            + "fs.fuse.default_request_timeout is set, otherwise none"),
         NodeOption.Number(
             "atime_refresh_s", 1, 86_400,
             (options, value) => options with { UnseenReadsSec = (int)value },
@@ -225,7 +225,8 @@ internal static class NodeOptionTable
             "scrub_interval_days", 0, 3650,
             (options, value) => options with { ScrubIntervalDays = (int)value },
             options => options.ScrubIntervalDays > 0 ? (ulong)options.ScrubIntervalDays : null,
-            "starts a scrub of the metadata on this node at this interval; 0: never") with { Default = "0" },
+            "starts a scrub of the metadata on this node at this interval, unless one is running or paused; 0: never")
+            with { Default = "0" },
         NodeOption.Number(
             "workers", 0, 64,
             (options, value) => options with { Workers = (int)value },
