@@ -241,7 +241,8 @@ internal static class NodeOptionTable
             "share_modes", 0, 1,
             (options, value) => options with { HasShareModes = value == 1 },
             options => options.IsCluster && OperatingSystem.IsLinux() ? (options.HasShareModes ? 1UL : 0) : null,
-            "1: a Linux cluster node protects files that other nodes run or have open on Windows"),
+            "1: a Linux cluster node protects files that other nodes run or have open on Windows")
+            with { Default = "1" },
         new(
             "file_locks", "auto, cluster or local",
             (options, text) => text is "auto" or "cluster" or "local"
