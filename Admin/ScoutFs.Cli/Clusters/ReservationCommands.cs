@@ -63,7 +63,13 @@ internal static class ReservationCommands
             {
                 new("reservation fence /dev/sdb /dev/sdc 0123456789abcdef 10.0.0.4", "Fence a node of either kind"),
             },
-            Notes = { "Exit code 0: the mount can no longer write. It is safe to repeat, also from several hosts." },
+            Notes =
+            {
+                "Exit code 0: both disks reject the mount's writes. For the cases in which a fenced host writes again, "
+                + "see docs/how-to/fence-with-scsi.md.",
+                "Several hosts may repeat it. A late repeat can remove the key that the fenced host has just "
+                + "registered; that host must then join and mount again.",
+            },
         };
         var paths = AddDisks(command);
         command.Add(mount);

@@ -93,7 +93,7 @@ internal sealed partial class ReferencePageTests
             + "another agent stages files for those nodes.", null),
         ("policies[].path", "Directory that the policy applies to, from the root of the volume.", "required"),
         ("policies[].release", "`false` keeps the files below the directory online, unless a more specific policy or "
-            + "rule overrides it.", "inherited"),
+            + "rule overrides it. `compare --restore` and the low-level `scoutfs release` ignore it.", "inherited"),
         ("policies[].copies", "Overrides `release.copies`.", "inherited"),
         ("policies[].stores", "Overrides `release.stores`.", "inherited"),
         ("policies[].minAgeHours", "Overrides `release.minAgeHours`.", "inherited"),
@@ -110,8 +110,9 @@ internal sealed partial class ReferencePageTests
             + "together. 0: unlimited.", null),
         ("scrub.online", "The scrub also compares online files with the checksums of their copies.", null),
         ("clean.everyHours", "Interval at which `run` deletes expired copies. 0: never.", null),
-        ("clean.keepDays", "The least time that copies of deleted or overwritten data stay. The first value can "
-            + "replace the default; then the [longest](../how-to/run-the-archiver.md#change-the-retention) applies. "
+        ("clean.keepDays", "The least time that recorded copies of deleted or overwritten data stay. The first value "
+            + "can replace the default; then the "
+            + "[longest](../how-to/run-the-archiver.md#change-the-retention) applies. "
             + "0: until the next cleaning. A [clock that is ahead](archiver-behavior.md#wrong-clocks) can shorten it.",
             "that of the archive; at first `30`"),
         ("clean.rewriteBelow", "A smaller catalogue is rewritten whole by each cleaning, not cleaned incrementally. "
