@@ -48,8 +48,8 @@ internal static class MetadumpCommand
                 + "volume or reach its nodes.",
                 "The command fails if the volume changes during the dump. Unmount it, or dump a snapshot.",
                 "An obfuscated dump still shows the directory tree, sizes, times, owners, ACLs, totals and the lengths "
-                + "of names. It omits corrupt blocks, because names cannot be found in them. A plain dump keeps them, "
-                + "with any file data that a faulty disk wrote into them.",
+                + "of names. It omits corrupt blocks, because names cannot be found in them. A plain dump keeps those "
+                + "that have a header of this volume, with any file data that a faulty disk wrote into them.",
             },
         };
         command.Add(meta);

@@ -105,7 +105,7 @@ internal static class NodeOptionTable
             (options, value) => options with { ReconnectTimeoutMs = (int)value },
             options => options.IsCluster ? (ulong)options.ReconnectTimeoutMs : null,
             "time that a disconnected mount gets to reconnect to this leader before it is fenced, unless it is found "
-            + "dead earlier"),
+            + "dead or exit_timeout_ms ends first"),
         NodeOption.Number(
             "storage_timeout_ms", 0, 3_600_000,
             (options, value) => options with { StorageTimeoutMs = (int)value },
