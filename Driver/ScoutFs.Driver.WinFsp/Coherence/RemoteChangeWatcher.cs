@@ -30,8 +30,13 @@ namespace ScoutFs.Driver.WinFsp.Coherence;
 /// </remarks>
 internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
 {
-    // For larger directories, only new entries and a change of the directory itself are reported.
+    // In larger directories, changes of files are not reported, because each inode would have to be read.
     private const int MaxNames = 1000;
+
+    // Larger directories are compared if they are open for listing, within these bounds, which take about 40 MB.
+    // Beyond them, only new entries and a change of the directory itself are reported.
+    private const int MaxOpenNames = 20_000;
+    private const int MaxLargeDirectories = 16;
 
     // Bounds of the subdirectories that are watched: below one open directory, and on the whole drive.
     private const int MaxTreeDirectories = 1000;
@@ -264,6 +269,9 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
         var before = _known.GetValueOrDefault(ino);
         if (before?.Version == item.Version)
         {
+            // A watched subdirectory may have been opened since.
+            if (InodeAccess.IsDirectory(item) && before.Names is null && MayListLarge(ino))
+                before = await ReadAsync(ino, item);
             await ReportVanishedAsync(ino, paths, shown, before, before);
             return;
         }
@@ -274,10 +282,8 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
             await Moved(ino, _end.Token);
         }
 
-        var names = InodeAccess.IsDirectory(item) ? await ListAsync(ino) : null;
-        var now = _known[ino] = new Known(item.Version, names, item.NextReaddirPos);
-        if (InodeAccess.IsDirectory(item))
-            NotePoll(ino, now);
+        var now = await ReadAsync(ino, item);
+        var names = now.Names;
 
         // Everything in a new directory is new too.
         bool isNew = _newDirectories.Remove(ino);
@@ -314,14 +320,30 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
         }
     }
 
-    private void NotePoll(ulong directory, Known known)
+    // Replaces what is known of an inode.
+    private async ValueTask<Known> ReadAsync(ulong ino, InodeItem item)
     {
+        if (!InodeAccess.IsDirectory(item))
+            return _known[ino] = new Known(item.Version, null, item.NextReaddirPos);
+        bool mayBeLarge = MayListLarge(ino);
+        var names = await ListAsync(ino, item.NextReaddirPos, mayBeLarge ? MaxOpenNames : MaxNames);
         lock (_mutex)
         {
-            var state = CollectionsMarshal.GetValueRefOrAddDefault(_directories, directory, out _)
-                ??= new DirectoryState(known.NextPos);
-            (state.MayBeWatched, state.IsLarge) = (true, known.Names is null);
+            var state = CollectionsMarshal.GetValueRefOrAddDefault(_directories, ino, out _)
+                ??= new DirectoryState(item.NextReaddirPos);
+            (state.MayBeWatched, state.IsLarge) = (true, names is null);
         }
+
+        bool isHuge = names is null && (mayBeLarge || _known.GetValueOrDefault(ino) is { IsHuge: true });
+        return _known[ino] = new Known(item.Version, names, item.NextReaddirPos, isHuge);
+    }
+
+    private bool MayListLarge(ulong directory)
+    {
+        var known = _known.GetValueOrDefault(directory);
+        return known is not { IsHuge: true } && _open.PathsOf(directory, AccessRights.ReadData).Length > 0
+            && (known?.Names?.Count > MaxNames
+                || _known.Values.Count(static other => other.Names?.Count > MaxNames) < MaxLargeDirectories);
     }
 
     // Reports the removal of entries that applications know of, but that are in neither listing.
@@ -395,7 +417,7 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
             bool isNew = !child.IsSameEntry(old);
             if (isNew && !await IsReportedAsync(directory, child, true))
                 Added(directory + child.Name, child.IsDirectory);
-            else if (!isNew && old.Version != child.Version)
+            else if (!isNew && old.Version != child.Version && before.Count <= MaxNames && now.Count <= MaxNames)
                 Changed(directory + child.Name);
             if (isNew && child.IsDirectory)
                 _ = _newDirectories.Add(child.Ino);
@@ -458,7 +480,7 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
             while (names > 0 && queue.TryDequeue(out var parent))
             {
                 var known = _known.GetValueOrDefault(parent.Ino);
-                names -= known?.Names?.Count ?? 0;
+                names -= known?.Names?.Count is int count and <= MaxNames ? count : 0;
                 foreach (var child in known?.Subdirectories ?? [])
                 {
                     if (directories-- <= 0 || below.Count >= MaxDirectories)
@@ -475,20 +497,27 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
         return below;
     }
 
-    // Keyed by position; null if there are too many entries.
-    private async ValueTask<Dictionary<ulong, Child>?> ListAsync(ulong directory)
+    // Keyed by position; null if there are too many entries. Those from endPos on are left to the next poll.
+    private async ValueTask<Dictionary<ulong, Child>?> ListAsync(ulong directory, ulong endPos, int maxCount)
     {
-        var entries = new List<ListedEntry>();
+        List<ListedEntry> entries = [], batch = [];
+        for (ulong pos = 0; pos < endPos;)
+        {
+            // A listing that reaches its limit does not know whether it is complete.
+            var (error, isEnd) = await _fs.ListAsync(directory, pos, batch, MaxNames + 1, _end.Token);
+            entries.AddRange(batch.TakeWhile(entry => entry.Pos < endPos));
+            if (error != FsError.None || entries.Count > maxCount)
+                return null;
+            pos = isEnd ? endPos : batch[^1].Pos + 1;
+        }
 
-        // A listing that reaches its limit does not know whether it is complete.
-        var (error, isEnd) = await _fs.ListAsync(directory, 0, entries, MaxNames + 1, _end.Token);
-        if (error != FsError.None || !isEnd)
-            return null;
         var names = new Dictionary<ulong, Child>(entries.Count);
         foreach (var entry in entries)
         {
             // An entry that was removed after the listing is reported by the next poll.
-            (error, var item) = await _fs.GetAttributesAsync(entry.Ino, _end.Token);
+            var (error, item) = entries.Count <= MaxNames
+                ? await _fs.GetAttributesAsync(entry.Ino, _end.Token)
+                : default;
             ulong version = error == FsError.None ? item.Version.Value : 0;
             names[entry.Pos] = new Child(
                 entry.Ino, _map.Decode(entry.Name), entry.Type == DirentType.Directory, version);
@@ -537,7 +566,8 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
         public HashSet<Child>? Shown { get; set; }
     }
 
-    private sealed record Known(ulong Version, Dictionary<ulong, Child>? Names, ulong NextPos)
+    // A huge directory has exceeded MaxOpenNames, so later polls do not read that many entries in vain.
+    private sealed record Known(ulong Version, Dictionary<ulong, Child>? Names, ulong NextPos, bool IsHuge = false)
     {
         public Child[] Subdirectories { get; } = [.. Names?.Values.Where(static child => child.IsDirectory) ?? []];
     }

@@ -18,7 +18,8 @@ namespace ScoutFs.Driver.WinFsp.Hosting;
 /// changes are dropped.</remarks>
 internal sealed class ChangeNotifier : IAsyncDisposable
 {
-    private const int MaxQueued = 10_000;
+    private const int MaxQueuedBytes = 64 << 20;
+    private const int EntryBytes = 64;
     private const int MaxAtATime = 256;
     private const uint TimeoutMs = 1000;
 
@@ -31,11 +32,12 @@ internal sealed class ChangeNotifier : IAsyncDisposable
     private readonly ITimer _retry;
     private readonly Task _task;
     private readonly ConcurrentDictionary<string, bool> _queuedPurges = new(StringComparer.Ordinal);
+    private readonly Channel<NotifyInfo> _changes = Channel.CreateUnbounded<NotifyInfo>(new() { SingleReader = true });
+    private long _queuedBytes;
 
     // Accessed only by the task.
     private readonly Dictionary<string, List<NotifyInfo>> _deferred = new(StringComparer.Ordinal);
     private volatile bool _isStopping;
-    private readonly Channel<NotifyInfo> _changes;
 
     /// <summary>Starts the notification task.</summary>
     /// <param name="host">The volume.</param>
@@ -47,9 +49,6 @@ internal sealed class ChangeNotifier : IAsyncDisposable
         _host = host;
         _usesSessions = usesSessions;
         _gate = gate;
-        _changes = Channel.CreateBounded<NotifyInfo>(
-            new BoundedChannelOptions(MaxQueued) { FullMode = BoundedChannelFullMode.DropWrite, SingleReader = true },
-            itemDropped: Dequeued);
         _retry = time.CreateTimer(_ => Purge(""), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _task = Task.Run(NotifyAsync);
     }
@@ -82,10 +81,20 @@ internal sealed class ChangeNotifier : IAsyncDisposable
     private static NotifyFilter FilterOf(bool isDirectory) =>
         isDirectory ? NotifyFilter.ChangeDirName : NotifyFilter.ChangeFileName;
 
-    private void Add(string path, NotifyAction action, NotifyFilter filter) =>
-        _ = _changes.Writer.TryWrite(new NotifyInfo { FileName = path, Action = action, Filter = filter });
+    private static int BytesOf(NotifyInfo change) => EntryBytes + (sizeof(char) * change.FileName.Length);
 
-    private void Dequeued(NotifyInfo change) => _queuedPurges.TryRemove(change.FileName, out _);
+    private void Add(string path, NotifyAction action, NotifyFilter filter)
+    {
+        var change = new NotifyInfo { FileName = path, Action = action, Filter = filter };
+        if (Interlocked.Add(ref _queuedBytes, BytesOf(change)) > MaxQueuedBytes || !_changes.Writer.TryWrite(change))
+            Dequeued(change);
+    }
+
+    private void Dequeued(NotifyInfo change)
+    {
+        _ = Interlocked.Add(ref _queuedBytes, -BytesOf(change));
+        _ = _queuedPurges.TryRemove(change.FileName, out _);
+    }
 
     private NotifyInfo[] TakeBatch()
     {

@@ -54,7 +54,7 @@ internal sealed class WatchedDirectoryTests : WinFspFixture
 
     [Test]
     public async Task Entry_AddedBeforeOrAfterTheFirstPoll_IsReportedAsync(
-        [Values(1, 1001)] int count, CancellationToken cancellationToken)
+        [Values(1, 1001, 20_001)] int count, CancellationToken cancellationToken)
     {
         for (int i = 0; i < count; i++)
             _ = await CreateAsync($"old{i}", _directory);
@@ -69,13 +69,39 @@ internal sealed class WatchedDirectoryTests : WinFspFixture
     }
 
     [Test]
-    public async Task Entry_RemovedFromTheLargestComparedDirectory_IsReportedAsync(CancellationToken cancellationToken)
+    public async Task Entry_RemovedFromALargeDirectory_IsReportedAsync(
+        [Values(1000, 1001, 20_000)] int count, CancellationToken cancellationToken)
     {
-        await FillAsync(_directory, 999);
+        await FillAsync(_directory, count - 1);
         await WatchAsync("last", () => CreateAsync("last", _directory), cancellationToken);
         await UnlinkAsync("last", _directory);
         await Watcher.InvalidateAsync([_directory]);
         Assert.That(await _events.Reader.ReadAsync(cancellationToken), Is.EqualTo(@"removed \d\last"));
+    }
+
+    [Test]
+    public async Task Entry_RemovedFromALargeSubdirectoryThatIsThenOpened_IsReportedAsync(
+        CancellationToken cancellationToken)
+    {
+        ulong large = 0;
+        await WatchAsync(
+            "new", async () => await FillAsync(large = await MakeDirectoryAsync("new", _directory), 1001),
+            cancellationToken);
+        for (int i = 0; i < 1001; i++)
+            _ = await _events.Reader.ReadAsync(cancellationToken);
+        _ = await OpenAsync(@"\d\new", AccessRights.ReadData);
+
+        // The second report comes from a later round of polls than the open.
+        foreach (string name in (string[])["first", "second"])
+        {
+            _ = await CreateAsync(name, _directory);
+            await Watcher.InvalidateAsync([_directory]);
+            Assert.That(await _events.Reader.ReadAsync(cancellationToken), Is.EqualTo($@"added \d\{name}"));
+        }
+
+        await UnlinkAsync("0", large);
+        await Watcher.InvalidateAsync([large]);
+        Assert.That(await _events.Reader.ReadAsync(cancellationToken), Is.EqualTo(@"removed \d\new\0"));
     }
 
     [Test]
