@@ -33,6 +33,9 @@ public static class SettingNames
     /// <summary>The source of all other UIDs and GIDs.</summary>
     public const string IdSource = "user.scoutfs.id_source";
 
+    /// <summary>The Windows domain whose accounts have the IDs that the source gives to a node's own domain.</summary>
+    public const string IdDomain = "user.scoutfs.id_domain";
+
     /// <summary>The label of Windows drives.</summary>
     public const string Label = "user.scoutfs.label";
 
@@ -43,7 +46,7 @@ public static class SettingNames
 
     /// <summary>All settings.</summary>
     public static ImmutableArray<string> All { get; } =
-        [.. Security, SingleWriter, NameMapping, IdMap, IdSource, Label];
+        [.. Security, SingleWriter, NameMapping, IdMap, IdSource, IdDomain, Label];
 
     /// <summary>Whether an xattr of the root directory is a setting or the backup of one.</summary>
     public static bool Includes(string name) =>

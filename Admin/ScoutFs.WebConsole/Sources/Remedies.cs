@@ -27,7 +27,7 @@ public static class Remedies
     private static string[]? WordsOf(Problem problem) => problem.Code switch
     {
         "fence-pending" or "mount-isolated" or "metadata-full" or "mount" or "volume-unavailable" => null,
-        "writes-lost" or "id-map-stale" => null,
+        "writes-lost" or "id-map-stale" or "id-map-domain" => null,
         "archive-damaged" or "catalogue-gap" or "check-needed" or "scrub-overdue" or "store-unsafe" => ["verify"],
         "store-full" or "cleaning-overdue" => ["clean"],
         "archiver-dead" or "archiver-stopped" or "store-rolled-back" => ["run"],

@@ -16,6 +16,19 @@ namespace ScoutFs.Driver.WinFsp.Security;
 /// <param name="Source">The source of all other IDs.</param>
 public sealed record IdSettings(ImmutableArray<IdMapEntry> Table, IdSource Source)
 {
+    /// <summary>The recorded domain (<see cref="SettingNames.IdDomain"/>); empty if there is none.</summary>
+    public string Domain { get; init; } = "";
+
+    // A source that lists the recorded domain has freed the shared range for another.
+    private bool IsRangeTaken => Domain.Length > 0 && Source.SharesRange(Domain);
+
+    /// <summary>Whether a host of this domain is the first to use the shared range, and must record that.</summary>
+    public bool MustRecord(string hostDomain) => Source.SharesRange(hostDomain) && !IsRangeTaken;
+
+    /// <summary>Whether a host of this domain gives the IDs of the recorded domain to its own accounts.</summary>
+    public bool ConflictsWith(string hostDomain) =>
+        Source.SharesRange(hostDomain) && IsRangeTaken && hostDomain != Domain;
+
     /// <summary>Parses the stored settings.</summary>
     /// <param name="stored">The volume's settings.</param>
     /// <param name="source">Replaces the stored source; null: nothing does.</param>
@@ -39,14 +52,14 @@ public sealed record IdSettings(ImmutableArray<IdMapEntry> Table, IdSource Sourc
                 + "this version does not support. Use a newer version.");
         }
 
-        return new(table, source ?? IdSource.Computed);
+        return new(table, source ?? IdSource.Computed) { Domain = TextOf(stored, SettingNames.IdDomain) };
     }
 
     /// <summary>Computes the result of a command, and the changes that store it.</summary>
     /// <param name="stored">The volume's settings.</param>
     /// <param name="users">Mappings to add, as "SID=UID". One that exists already is ignored.</param>
     /// <param name="groups">The same, as "SID=GID".</param>
-    /// <param name="forgotten">SIDs whose mappings are removed first.</param>
+    /// <param name="forgotten">SIDs whose mappings are removed first, or the recorded domain's.</param>
     /// <param name="source">The new source; null keeps it.</param>
     /// <exception cref="VolumeException">The command or a stored setting is invalid.</exception>
     public static (IdSettings Now, List<SettingChange> Changes) Edit(
@@ -57,7 +70,8 @@ public sealed record IdSettings(ImmutableArray<IdMapEntry> Table, IdSource Sourc
             throw Refusal(refusal);
         var old = Read(stored, wanted);
         var table = old.Table;
-        foreach (string sid in forgotten)
+        bool forgetsDomain = forgotten.Contains(old.Domain, StringComparer.OrdinalIgnoreCase) && old.Domain.Length > 0;
+        foreach (string sid in forgotten.Except(forgetsDomain ? [old.Domain] : [], StringComparer.OrdinalIgnoreCase))
         {
             if (!old.Table.Any(entry => IsSame(entry.Sid, sid)))
             {
@@ -78,7 +92,9 @@ public sealed record IdSettings(ImmutableArray<IdMapEntry> Table, IdSource Sourc
             changes.Add(new(SettingNames.IdMap, value.Length > 0 ? value : null));
         if (source is not null)
             changes.Add(new(SettingNames.IdSource, Encoding.UTF8.GetBytes(source)));
-        return (old with { Table = table }, changes);
+        if (forgetsDomain)
+            changes.Add(new(SettingNames.IdDomain, null));
+        return (old with { Table = table, Domain = forgetsDomain ? "" : old.Domain }, changes);
     }
 
     private static IdMapEntry Parse(string pair, bool isGroup)

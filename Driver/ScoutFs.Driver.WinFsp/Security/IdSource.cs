@@ -59,6 +59,11 @@ public sealed class IdSource
         return fault.Length == 0;
     }
 
+    /// <summary>Whether a host of this domain gives its accounts IDs that hosts of other domains give to theirs.
+    /// </summary>
+    internal bool SharesRange(string domain) => _kind is "computed" or "directory"
+        || (_domains.Exists(static one => one.Sid is null) && !_domains.Exists(one => one.Sid == domain));
+
     /// <summary>Returns the ranges for a host of this domain, or of none.</summary>
     internal IdRange[] RangesOf(string? hostDomain)
     {

@@ -69,6 +69,8 @@ internal sealed class WinFspFrontEnd : IFrontEnd
                 yield return ("writes-lost", lost);
             if (Ids?.Notice is { } stale)
                 yield return ("id-map-stale", stale);
+            if (Ids?.DomainNotice is { } foreign)
+                yield return ("id-map-domain", foreign);
         }
     }
 

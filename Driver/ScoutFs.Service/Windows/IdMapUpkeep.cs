@@ -1,11 +1,13 @@
 using System;
 using System.Linq;
+using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
 using ScoutFs.Driver.WinFsp.Primitives;
 using ScoutFs.Driver.WinFsp.Security;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Text;
 using ScoutFs.Service.Changes;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
@@ -44,10 +46,20 @@ internal sealed class IdMapUpkeep(
     private volatile DirectoryRead? _read;
     private volatile bool _isReadWanted;
     private volatile string? _fault;
+    private volatile string? _otherDomain;
 
     /// <summary>Why the map may be out of date, for the status; null if it is not.</summary>
     public string? Notice =>
         (_fault ?? _read?.Fault) is { } fault ? $"This node uses the last known UIDs and GIDs. {fault}" : null;
+
+    /// <summary>For the status, that this node gives another domain's IDs to its accounts; null if it does not.
+    /// </summary>
+    public string? DomainNotice => _otherDomain is { } other
+        ? $"This node is in the domain {ids.DomainSid}, but gives its accounts the UIDs and GIDs of {other}, "
+            + "so unrelated accounts with the same RID own each other's files. Give each domain its own IDs with "
+            + "\"scoutfs id-map --ids\" (docs/how-to/map-windows-users.md). If no file has such an ID of the other "
+            + $"domain, run \"scoutfs id-map --forget {other}\" instead."
+        : null;
 
     /// <summary>Applies the stored settings. The next poll reads the directory again.</summary>
     /// <exception cref="NodeException">They are invalid, or need a directory that this node has never read.</exception>
@@ -83,6 +95,7 @@ internal sealed class IdMapUpkeep(
             }
 
             await ApplyAsync(stop);
+            await RecordDomainAsync(stop);
         }
         catch (Exception exception)
         {
@@ -90,6 +103,18 @@ internal sealed class IdMapUpkeep(
             if (_fault != exception.Message && !stop.IsCancellationRequested)
                 log.IdsNotRefreshed(_fault = exception.Message);
         }
+    }
+
+    // Not part of the mount, which must succeed on a full volume. After an error, the next poll tries again.
+    private async Task RecordDomainAsync(CancellationToken cancellationToken)
+    {
+        if (ids.DomainSid is not { } domain)
+            return;
+        _ = await fs.Settings.ChangeAsync(
+            stored => IdSettings.Read(stored).MustRecord(domain)
+                ? [new(SettingNames.IdDomain, Encoding.ASCII.GetBytes(domain))]
+                : [],
+            cancellationToken);
     }
 
     private async Task ApplyAsync(CancellationToken cancellationToken)
@@ -134,6 +159,7 @@ internal sealed class IdMapUpkeep(
             if (isChanged && old is not null)
                 log.IdMapApplied(settings.Table.Length, settings.Source.Text);
             _applied = (settings, directory);
+            _otherDomain = ids.DomainSid is { } domain && settings.ConflictsWith(domain) ? settings.Domain : null;
             return isComplete;
         }
         catch (VolumeException exception)

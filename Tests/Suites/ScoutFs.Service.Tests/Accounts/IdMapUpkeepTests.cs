@@ -41,6 +41,7 @@ internal sealed class IdMapUpkeepTests
 {
     private const ulong Root = 1;
     private const string Domain = "S-1-5-21-1-2-3";
+    private const string NewDomain = "S-1-5-21-4-5-6";
     private const string Alice = Domain + "-1104";
     private const uint ComputedUid = 0x100000 + 1104;
 
@@ -199,8 +200,54 @@ internal sealed class IdMapUpkeepTests
         Assert.That(failure!.Message, Does.StartWith("It is down.").And.Contain("cannot mount"));
     }
 
+    [Test]
+    public async Task Mount_InANewDomain_IsReportedUntilTheOldOneIsForgottenAsync(
+        [Values("computed", "directory", "rid:10000-999999")] string source)
+    {
+        var drive = await MountAsync();
+        _ = await drive.ChangeAsync(new() { Source = source });
+        await UntilRecordedAsync(drive, Domain);
+        await UnmountAllAsync();
+        drive = await MountAsync(domain: NewDomain);
+        Assert.That(drive.Node.Problems, Is.EqualTo([("id-map-domain", drive.Status)]));
+        Assert.That(drive.Status, Does.Contain(NewDomain).And.Contain($"--forget {Domain}"));
+
+        _ = await drive.ChangeAsync(new() { Forget = { Domain } });
+
+        Assert.That(drive.Status, Is.Empty);
+        await UntilRecordedAsync(drive, NewDomain);
+    }
+
+    [TestCase("sssd")]
+    [TestCase($"rid:{Domain}=10000-19999,{NewDomain}=20000-29999")]
+    [TestCase($"rid:{Domain}=10000-19999,20000-29999")]
+    [TestCase($"rid:10000-19999,{NewDomain}=20000-29999")]
+    public async Task Nodes_InTwoDomains_AreReportedUntilEachHasItsOwnIdsAsync(string source)
+    {
+        var first = await MountAsync("cluster,quorum_slot_nr=0");
+        await UntilRecordedAsync(first, Domain);
+        Drive[] drives = [first, await MountAsync("cluster", NewDomain), await MountAsync("cluster", null)];
+        Assert.That(drives.Select(IsReported), Is.EqualTo([false, true, false]));
+        _ = await first.ChangeAsync(new() { Source = source });
+        Assert.That(drives.Select(IsReported), Is.All.False);
+
+        static bool IsReported(Drive drive) => drive.Node.Problems.Any(static one => one.Code == "id-map-domain");
+    }
+
     private static DirectoryIds DirectoryWith(uint uid) =>
         new([new(Alice, uid, IsGroup: false)], [new("S-1-5-21-7-8-9", 0x80000000)]);
+
+    private async Task UntilRecordedAsync(Drive drive, string domain)
+    {
+        byte[] name = [.. "user.scoutfs.id_domain"u8], value = [];
+        for (int polls = 0; Encoding.ASCII.GetString(value) != domain; polls++)
+        {
+            Assert.That(polls, Is.LessThan(3000), "The domain is not recorded.");
+            _time.Advance(NodeUpkeep.Interval);
+            await Task.Delay(5);
+            value = (await drive.Fs.GetXattrAsync(Root, name, default)).Value ?? [];
+        }
+    }
 
     private async Task UseDirectoryAndShutDownAsync()
     {
@@ -231,7 +278,7 @@ internal sealed class IdMapUpkeepTests
         _nodes.Clear();
     }
 
-    private async Task<Drive> MountAsync(string options = "noatime")
+    private async Task<Drive> MountAsync(string options = "noatime", string? domain = Domain)
     {
         var plan = new MountConfiguration
         {
@@ -254,7 +301,7 @@ internal sealed class IdMapUpkeepTests
         async Task<IFrontEnd> StartAsync(FileSystem fs)
         {
             _ = await fs.SetAttributesAsync(Root, new AttributeChanges { Permissions = 0x1ff }, default);
-            var ids = new CurrentIdMap(Domain);
+            var ids = new CurrentIdMap(domain);
             var upkeep = new IdMapUpkeep(
                 fs, ids, _ => Task.FromResult(_directory ?? throw new WinFspException("It is down.")),
                 new LastKnownIds(() => state + ".txt", log), _time, log);
