@@ -20,6 +20,7 @@ internal sealed class FinishedDirectories(IArchiveVolume volume, Action<string> 
 {
     // By new inode number.
     private readonly ConcurrentDictionary<ulong, bool> _changed = new();
+    private volatile bool _hasUnchanged;
 
     /// <summary>An earlier run has begun to create files.</summary>
     public bool IsRepeat { get; init; }
@@ -36,11 +37,16 @@ internal sealed class FinishedDirectories(IArchiveVolume volume, Action<string> 
     /// <summary>Checks a directory that existed, before this run creates anything in it.</summary>
     public async Task InspectAsync(ulong made, InodeRecord record, CancellationToken end)
     {
-        if (await FindAsync(made, record, end) is { } found && found.Mtime != record.Mtime)
+        if (await FindAsync(made, record, end) is not { } found)
+            return;
+        if (found.Mtime == record.Mtime)
+            _hasUnchanged = true;
+        else
             _changed[made] = true;
     }
 
     /// <summary>Checks the root. In a first run, makes sure that it does not look finished already.</summary>
+    /// <remarks>A clone or snapshot from when the lost volume was empty has the creation time of its root.</remarks>
     public async Task InspectRootAsync(InodeRecord root, CancellationToken end)
     {
         const ulong ino = InodeState.RootIno;
@@ -51,6 +57,16 @@ internal sealed class FinishedDirectories(IArchiveVolume volume, Action<string> 
 
     /// <summary>Whether the entries of a directory have changed since it was finished.</summary>
     public bool HasChanged(ulong made) => _changed.ContainsKey(made);
+
+    /// <summary>Whether a directory may be finished, with an mtime that only this run has changed.</summary>
+    public bool MayBeUnchanged(ulong made) => _hasUnchanged && !HasChanged(made);
+
+    /// <summary>Reports a name that a repeat is about to create in "lost+found", whose mtime proves nothing.</summary>
+    public async Task ReportMissingAsync(FileName name, string path, CancellationToken end)
+    {
+        if (IsRepeat && await volume.FindEntryAsync(name.DirectoryIno, name.Name, end) == 0)
+            ReportCreation(path);
+    }
 
     /// <summary>Refuses a name that a user may have removed, or given to another directory.</summary>
     /// <exception cref="NodeException">The administrator must decide.</exception>
@@ -71,6 +87,9 @@ internal sealed class FinishedDirectories(IArchiveVolume volume, Action<string> 
                 + "--recreate-missing, which creates and names all such files.");
         }
 
-        report($"{path()} is created, but may have been deleted or renamed since an earlier attempt.");
+        ReportCreation(path());
     }
+
+    private void ReportCreation(string path) =>
+        report($"{path} is created, but may have been deleted or renamed since an earlier attempt.");
 }

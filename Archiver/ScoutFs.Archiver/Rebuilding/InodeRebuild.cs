@@ -59,6 +59,8 @@ internal sealed class InodeRebuild(
         var (progress, damage, taken) = made.IsNew
             ? (RestoreProgress.Created, made.Damage, [])
             : await restorer.ResumeAsync(made.Ino, record, names, cancellationToken);
+        foreach (var link in made.IsNew || held.Count > 1 ? held : [])
+            await tree.RestoreTimesAsync(link.Directory);
         if (progress == RestoreProgress.Foreign)
             throw new VolumeCallException(VolumeFault.Changed, "Another file has this name, and stays as it is.");
         foreach (int index in taken)
@@ -124,7 +126,7 @@ internal sealed class InodeRebuild(
             if ((found.Uid, found.Gid, found.Mode) != (directory.Uid, directory.Gid, directory.Mode))
                 report($"{Path()}: {InodeRestorer.TouchedWarning}");
 
-            // This run has created a file there that the volume had refused.
+            // This run has changed its entries, and has not restored its times yet.
             if (found.Mtime != directory.Mtime && !tree.Finished.HasChanged(found.Ino))
                 await restorer.RestoreTimesAsync(found, directory, cancellationToken);
         }

@@ -7,6 +7,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Client;
 
@@ -137,6 +138,24 @@ internal sealed class RebuildTree(
             ? new(directory, RecordText.Decode(link.Name))
             : await FindLostPlaceAsync(record, cancellationToken);
 
+    /// <summary>Restores the times of a finished directory in which this run has created an entry. The next run would
+    /// otherwise take its mtime for a user's change, so an interruption does not cancel this.</summary>
+    /// <remarks><see cref="InodeRebuild.DescribeDirectoryAsync"/> retries a failure, and reports it.</remarks>
+    public async Task RestoreTimesAsync(ulong ino)
+    {
+        if (!Finished.IsRepeat || FindMade(ino) is not { } made || !Finished.MayBeUnchanged(made)
+            || Directories.Find(ino) is not { } record)
+            return;
+        _ = await Attempt.CatchAsync(
+            async () =>
+            {
+                if (await Finished.FindAsync(made, record, CancellationToken.None) is { } found
+                    && found.Mtime != record.Mtime)
+                    await restorer.RestoreTimesAsync(found, record, CancellationToken.None);
+            },
+            VolumeCallException.IsOfInode);
+    }
+
     /// <summary>The path of a link on the lost volume.</summary>
     public string PathOf(LinkRecord link)
     {
@@ -184,12 +203,17 @@ internal sealed class RebuildTree(
     }
 
     // In a directory that has changed, each name is checked when its inode is created.
-    private Task PlaceTwinsInAsync(ulong directory, ulong made, CancellationToken cancellation) => Twins.PlaceAsync(
-        directory,
-        made,
-        record => FindMade(record.Ino) is null && !Finished.HasChanged(made) ? record : null,
-        (link, notice) => report($"{PathOf(link)}: {notice}"),
-        cancellation);
+    private async Task PlaceTwinsInAsync(ulong directory, ulong made, CancellationToken cancellation)
+    {
+        await Twins.PlaceAsync(
+            directory,
+            made,
+            record => FindMade(record.Ino) is null && !Finished.HasChanged(made) ? record : null,
+            (link, notice) => report($"{PathOf(link)}: {notice}"),
+            cancellation);
+        if (Names.TwinDirectories.Contains(directory))
+            await RestoreTimesAsync(directory);
+    }
 
     private async Task<MadeInode> CreateDirectoryAsync(
         ulong parent, string name, InodeRecord record, CancellationToken cancellationToken)
@@ -212,6 +236,8 @@ internal sealed class RebuildTree(
         for (int number = 2; _taken.Contains(name); number++)
             name = $"{Lost}.{number}";
         var (directory, _, _) = await CreateDirectoryAsync(RootIno, name, lost, cancellationToken);
-        return new(directory, record.Ino.ToString(CultureInfo.InvariantCulture));
+        var place = new FileName(directory, record.Ino.ToString(CultureInfo.InvariantCulture));
+        await Finished.ReportMissingAsync(place, $"{name}/{place.Name}", cancellationToken);
+        return place;
     }
 }

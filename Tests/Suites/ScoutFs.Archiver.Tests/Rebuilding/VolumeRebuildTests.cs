@@ -130,7 +130,7 @@ internal sealed class VolumeRebuildTests
     [Test]
     public async Task Repeat_AfterADirectoryGotAnotherModeAndAcl_KeepsThem()
     {
-        await RebuildWithoutOneFileAsync();
+        await RebuildWithRefusalsAsync();
         await Volume.SetXattrAsync(1, InodeRestorer.AccessAcl, Data, None);
         Volume.SetMode(1, 0x41c8);
 
@@ -144,7 +144,7 @@ internal sealed class VolumeRebuildTests
     [Test]
     public async Task Repeat_AfterAFileWasDeleted_BringsItBackOnlyOnRequest()
     {
-        await RebuildWithoutOneFileAsync();
+        await RebuildWithRefusalsAsync();
         Volume.Delete(await Volume.FindEntryAsync(1, "file", None));
         await Volume.SetAttributesAsync(1, new() { Ino = 1, Time = 0, Mode = 0x41ed, Mtime = new(9000, 0) }, None);
 
@@ -155,6 +155,33 @@ internal sealed class VolumeRebuildTests
         await rebuild.RunAsync(SimulatedVolume.Fsid, Number, long.MaxValue, parallelCount: 1, None);
         Assert.That(rebuild.Result.MadeCount, Is.EqualTo(2));
         Assert.That(_said, Has.One.StartsWith("file is created, but may have been deleted"));
+    }
+
+    [Test]
+    public async Task Repeat_InterruptedAfterItHasCreatedARefusedFile_IsResumed()
+    {
+        _lost.Volume.Write(12, "refused too", Data);
+        await RebuildWithRefusalsAsync(faultCount: 2);
+        Volume.Creating = (_, name) =>
+            name == "refused too" ? throw new OperationCanceledException() : Task.CompletedTask;
+        _ = await Assert.CatchAsync<OperationCanceledException>(RebuildAsync);
+        Volume.Creating = (_, _) => Task.CompletedTask;
+
+        Assert.That((await RebuildAsync()).MadeCount, Is.EqualTo(1));
+        Assert.That((await Volume.FindInodeAsync(1, None))!.Mtime.Seconds, Is.EqualTo(500));
+    }
+
+    [Test]
+    public async Task Repeat_AfterAnEntryOfLostAndFoundWasDeleted_NamesIt()
+    {
+        _lost.Volume.Write(12, "file", Data);
+        await RebuildWithRefusalsAsync();
+        _ = await RebuildAsync();
+        Assert.That(_said, Has.None.Contain("lost+found"));
+        Volume.Delete(await Volume.FindEntryAsync(await Volume.FindEntryAsync(1, "lost+found", None), "10", None));
+
+        Assert.That((await RebuildAsync()).MadeCount, Is.EqualTo(1));
+        Assert.That(_said, Has.One.StartsWith("lost+found/10 is created, but may have been deleted"));
     }
 
     [Test]
@@ -206,15 +233,16 @@ internal sealed class VolumeRebuildTests
             Does.Contain(isDamaged ? "from before the damage" : "missing or outdated"));
     }
 
-    private async Task RebuildWithoutOneFileAsync()
+    private async Task RebuildWithRefusalsAsync(int faultCount = 1)
     {
         _lost.Volume.Write(11, "refused", Data);
         _lost.Volume.SetRoot(new() { Ino = 1, Time = 0, Mtime = new(500, 0), Crtime = new(400, 0) });
         _lost.Volume.TouchRoot();
         await _lost.ArchiveAsync();
-        Volume.Creating = (_, name) =>
-            name == "refused" ? throw new VolumeCallException(VolumeFault.Refused, "No space.") : Task.CompletedTask;
-        Assert.That((await RebuildAsync()).FaultCount, Is.EqualTo(1));
+        Volume.Creating = (_, name) => name.StartsWith("refused", StringComparison.Ordinal)
+            ? throw new VolumeCallException(VolumeFault.Refused, "No space.")
+            : Task.CompletedTask;
+        Assert.That((await RebuildAsync()).FaultCount, Is.EqualTo(faultCount));
         Volume.Creating = (_, _) => Task.CompletedTask;
     }
 
