@@ -9,6 +9,7 @@ using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Recalling;
 using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Sharing;
@@ -548,7 +549,33 @@ internal sealed class SpaceReleaser(
             contents.Store.Set.Journal.Note(JournalEvent.Release, release.Inode.Ino, release.FreedBlocks * BlockBytes);
         }
 
-        return (examined, releases.Count, blocks);
+        var recalled = await RecallKeptAsync(releases.Keys, cancellationToken);
+        recalled.ForEach(ino => blocks -= releases[ino].FreedBlocks);
+        return (examined, releases.Count - recalled.Count, blocks);
+    }
+
+    // A pin does not make a release fail. One that was set after the last check has found the file online.
+    private async Task<List<ulong>> RecallKeptAsync(IReadOnlyCollection<ulong> released, CancellationToken end)
+    {
+        var files = released.Count == 0 ? [] : await volume.DescribeEachAsync(released, null, end);
+        var recalled = new List<ulong>();
+        foreach (var (ino, reason) in await KeptFiles.FindAsync(volume, files, end))
+        {
+            var failure = await Attempt.CatchAsync(
+                () => new ContentsRecall(volume, contents).RecallAsync(ino, 0, long.MaxValue, end),
+                cause => cause is StoreException or DamagedCopyException || VolumeCallException.IsOfInode(cause));
+            if (failure is null)
+            {
+                recalled.Add(ino);
+                continue;
+            }
+
+            report.Warn(
+                $"{await volume.NameAsync(ino, end)} has just been released, but must stay online. {reason.Text} Run "
+                + $"\"scoutfs-archiver recall\" on the file; its recall has failed: {failure.Message}");
+        }
+
+        return recalled;
     }
 
     // The members of a container share its requests, so they are verified in turn.

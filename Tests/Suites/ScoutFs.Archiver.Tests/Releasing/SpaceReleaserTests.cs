@@ -166,6 +166,23 @@ internal sealed class SpaceReleaserTests
         Assert.That(await releaser.ReleaseAsync(SimulatedArchive.AllShares, none), Is.EqualTo(1000));
     }
 
+    [Test]
+    public async Task File_PinnedAfterTheLastCheck_IsRecalledOrNamed(
+        [Values(10UL, SimulatedVolume.RootIno)] ulong pinned, [Values] bool isStoreDown)
+    {
+        var archive = new SimulatedArchive();
+        archive.Volume.Write(10, "file", [1]);
+        await archive.ArchiveAsync();
+        archive.Volume.Releasing = () =>
+        {
+            _ = archive.Volume.SetPinsAsync([pinned], true, CancellationToken.None);
+            archive.Store.CallsLeft = isStoreDown ? 0 : int.MaxValue;
+        };
+        Assert.That(await archive.ReleaseAsync(), Is.EqualTo(isStoreDown ? 1 : 0));
+        Assert.That(archive.Volume.Read(10), Is.EqualTo(isStoreDown ? null : new byte[] { 1 }));
+        Assert.That(archive.Said, Has.Exactly(isStoreDown ? 1 : 0).Contain("must stay online"));
+    }
+
     // Sets the clock, and runs an archiver in each of the next two hours.
     private static async Task<bool> IsReleasedAtAsync(SimulatedSite site, DateTimeOffset time)
     {

@@ -86,6 +86,9 @@ internal sealed class SimulatedVolume : VolumeClient
     /// <summary>Runs once, when the rules have been read.</summary>
     public Func<Task>? AfterPolicy { get; set; }
 
+    /// <summary>Runs just before files are released.</summary>
+    public Action Releasing { get; set; } = () => { };
+
     /// <summary>Called with the directory and the name before an inode is created.</summary>
     public Func<ulong, string, Task> Creating { get; set; } = (_, _) => Task.CompletedTask;
 
@@ -376,6 +379,8 @@ internal sealed class SimulatedVolume : VolumeClient
     {
         if (RefusesNotes && name is nameof(ChangeNotesAsync) or nameof(WriteNoteAsync))
             throw Refusal("The volume is mounted read-only.");
+        if (name == nameof(ReleaseAsync))
+            Releasing();
         if (name == nameof(GetSpaceAsync) && CommitsByItself)
             Commit();
         if (name == nameof(GetSpaceAsync) && Busy is { } busy)
