@@ -180,6 +180,8 @@ internal static class QuotaCommands
                 ? $"The archiver {older} is too old to count files. Upgrade it."
             : await UsageReport.IsRecountingAsync(session.Volume, positions, end)
                 ? "The archivers are still counting the existing files, so the usage may be too low."
+            : await UsageBacklog.ReadAsync(session.Volume, positions, end) is not { Files: 0, HasMore: false }
+                ? "Some new or changed files are not counted yet, so the usage may be too low."
             : null;
     }
 }
