@@ -164,8 +164,15 @@ internal static class InitCommand
         var stores = await setup.ApplyAsync(cancellationToken);
 
         // Only the volume shows that a swapped disk is behind, so the next "init" must compare that one again.
-        var uncompared = volume is null ? setup.Leaving.Copied.Except(abandoned) : [];
-        host.RememberSettings(setup.Mark.Id, file, settings.Stores.ExceptBy(uncompared, store => store.Name));
+        var uncompared = volume is null ? setup.Leaving.Copied.Except(abandoned) : setup.Leaving.Deferred;
+        var compared = settings.Stores.ExceptBy(uncompared, store => store.Name);
+        if (host.RememberSettings(setup.Mark.Id, file, compared) is { } why)
+        {
+            await MarkedErrors.NoteAsync(NameText.Escape(
+                "This host cannot keep a copy of the configuration, so a later \"init\" may not compare a store that "
+                + $"has moved or left. Correct the cause, and run \"init\" again before you change the stores. {why}"));
+        }
+
         foreach (string line in plan.Losses.Concat(plan.Notices).Concat(plan.Mistakes))
             await MarkedErrors.NoteAsync(NameText.Escape(line));
         foreach (var (location, isNew) in stores)

@@ -83,10 +83,10 @@ internal static class RunCommand
             if (session is null)
                 return;
 
-            // It reads no marks here, because a store that hangs must not delay the recalls from the others.
             var (archiveId, volume) = (session.Stores.ArchiveId, session.Settings.Volume);
+            string file = config ?? ArchiverConfiguration.DefaultFile;
             if (host.RecallSettings(archiveId, volume)?.Volume != volume)
-                host.RememberSettings(archiveId, config ?? ArchiverConfiguration.DefaultFile, []);
+                _ = host.RememberSettings(archiveId, file, session.Settings.Stores);
             using var own = new Mover(session.Volume, session.Store, session.Settings, report, host.Time)
             {
                 FlushTapes = session.Tapes is null ? null : end => session.Tapes.FlushAsync(report, end),

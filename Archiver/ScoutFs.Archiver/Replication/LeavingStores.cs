@@ -35,11 +35,15 @@ internal sealed class LeavingStores(
     /// <summary>Names of the stores whose path now leads to a copy, as after a swap of disks.</summary>
     public IReadOnlyCollection<string> Copied { get; set; } = [];
 
+    /// <summary>Those of them that <see cref="FindAsync"/> has left to the next "init", because of other changes.
+    /// </summary>
+    public IReadOnlyCollection<string> Deferred { get; private set; } = [];
+
     /// <summary>Names of the stores that the administrator has replaced by empty ones.</summary>
     public IReadOnlyCollection<string> Replaced { get; set; } = [];
 
     /// <summary>Returns the names of all leaving stores, the known locations, those that can be read, and what the
-    /// administrator must know of moves that may be drills.</summary>
+    /// administrator must know of stores that are not compared.</summary>
     /// <param name="isMounted">The volume is mounted, although it may never have been archived.</param>
     /// <param name="archived">The volume; null if it is not mounted, or has never been archived.</param>
     /// <param name="earlier">The stores before the change, as far as this host knows them.</param>
@@ -68,8 +72,14 @@ internal sealed class LeavingStores(
         _ = readable.RemoveAll(store => !store.IsReadable);
         var successors = archived is null ? [] : await RequireSuccessorsLeaveAsync(readable, abandoned, end);
         var names = Removed.Union(Replaced).Union(copied).Union(successors).Union(located.Select(one => one.Name));
-        return ([.. names], located, readable, IsSameVolume && isMounted ? [] : [.. moved.Select(DescribeUnlabeled)]);
+        Deferred = checksMoves ? [.. Copied.Except(names)] : [];
+        var unlabeled = IsSameVolume && isMounted ? [] : moved.Select(DescribeUnlabeled);
+        return ([.. names], located, readable, [.. unlabeled, .. Deferred.Select(DescribeDeferred)]);
     }
+
+    private static string DescribeDeferred(string name) =>
+        $"The store \"{name}\" now has a copy of its disk. It was not compared, because the stores have changed in "
+        + "another way too. Keep the old disk, and run \"scoutfs-archiver init\" again to compare it.";
 
     private string DescribeUnlabeled(StoreSettings old) => (IsSameVolume
             ? $"The volume is not mounted, so the earlier store {old.Location} stays usable."
@@ -117,12 +127,8 @@ internal sealed class LeavingStores(
         var successors = former.SelectMany(store => store.Label!.Stores.Split(' ').Where(name => members is []
             || (name == store.Settings.Name && members.TrueForAll(one => (one.LabeledName ?? name) != name)))).ToList();
         var open = successors.Except(abandoned).ToList();
-        if (open is [])
-            return successors;
-        var current = await leaving.ToAsyncEnumerable()
-            .Where(async (store, token) => await Attempt.OnStoreAsync(() => store.RequireMemberAsync(token)) is null)
-            .ToListAsync(end);
-        _ = open.RemoveAll(name => current.Exists(store => store.Label.Name == name));
+        await foreach (var store in ListCurrent(open.Contains).WithCancellation(end))
+            _ = open.RemoveAll(name => name == store.Label.Name);
         if (open is [])
             return successors;
 
@@ -130,10 +136,14 @@ internal sealed class LeavingStores(
         string loss = $" If the current stores are lost, add --abandon {string.Join(" --abandon ", open)}.";
         if (leaving.Find(store => open.Contains(store.Label.Name)) is { } next)
             cause = $"so has {next.Name}, which replaced it. This host does not know where the archive is now";
-        else if (current.Find(store => !successors.Contains(store.Label.Name)) is { } last)
+        else if (await ListCurrent(name => !successors.Contains(name)).FirstOrDefaultAsync(end) is { } last)
             (cause, loss) = ($"the stores have changed again since: this host last used {last.Name}", "");
         throw new NodeException(NameText.Escape(
             $"{former[0].Store.Name} has left the archive, and {cause}. Nothing was changed. Use the current "
             + $"configuration; to take the store back, add it there under a new name.{loss}"));
+
+        IAsyncEnumerable<ArchiveStore> ListCurrent(Func<string, bool> isWanted) => leaving.ToAsyncEnumerable()
+            .Where(store => isWanted(store.Label.Name))
+            .Where(async (store, token) => await Attempt.OnStoreAsync(() => store.RequireMemberAsync(token)) is null);
     }
 }

@@ -54,7 +54,7 @@ internal class ArchiverHost
         Earlier.Read(archiveId, volume);
 
     /// <inheritdoc cref="EarlierConfiguration.Write"/>
-    public virtual void RememberSettings(string archiveId, string file, IEnumerable<StoreSettings> stores) =>
+    public virtual string? RememberSettings(string archiveId, string file, IEnumerable<StoreSettings> stores) =>
         Earlier.Write(archiveId, file, stores);
 
     /// <inheritdoc cref="EarlierConfiguration.ListCopied"/>

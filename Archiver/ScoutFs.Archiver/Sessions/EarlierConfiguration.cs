@@ -1,9 +1,11 @@
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Security.Cryptography;
 using System.Text;
+using System.Threading;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Hosting;
@@ -20,6 +22,8 @@ namespace ScoutFs.Archiver.Sessions;
 internal sealed class EarlierConfiguration(string state)
 {
     private const string Stamps = ".stamps";
+
+    private static readonly TimeSpan StampTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Reads that of a mount point, or else the archive's last one; null: there is no valid one.</summary>
     public ArchiverSettings? Read(string archiveId, string volume) =>
@@ -41,17 +45,38 @@ internal sealed class EarlierConfiguration(string state)
 
     /// <summary>Replaces it with a file, and notes which files the marks of some stores are. What was noted of other
     /// stores, and of those that are away, is kept: a later "init" must still notice a swap of their disks.</summary>
-    /// <remarks>If that fails, the next "init" assumes that a removed store has whatever the others lack.</remarks>
-    public void Write(string archiveId, string file, IEnumerable<StoreSettings> stores) => _ = Try(() =>
+    /// <returns>Why that has failed; null if it has not.</returns>
+    public string? Write(string archiveId, string file, IEnumerable<StoreSettings> stores)
     {
-        string volume = ArchiverConfiguration.Read(file).Volume;
-        string path = PathOf(archiveId, volume);
-        var stamps = stores.Select(StampOf).OfType<string>().UnionBy(ReadStamps(archiveId, volume), KeyOf);
-        Replace(PathOf(archiveId, ""), File.ReadAllBytes(file));
-        Replace(path, File.ReadAllBytes(file));
-        Replace(path + Stamps, Encoding.UTF8.GetBytes(string.Join('\n', stamps)));
-        return path;
-    });
+        try
+        {
+            string volume = ArchiverConfiguration.Read(file).Volume;
+            string path = PathOf(archiveId, volume);
+            var stamps = ListStamps(stores).UnionBy(ReadStamps(archiveId, volume), KeyOf);
+            Replace(PathOf(archiveId, ""), File.ReadAllBytes(file));
+            Replace(path, File.ReadAllBytes(file));
+            Replace(path + Stamps, Encoding.UTF8.GetBytes(string.Join('\n', stamps)));
+            return null;
+        }
+        catch (Exception exception) when (IsFailure(exception))
+        {
+            return exception.Message;
+        }
+    }
+
+    // A store that hangs must not block "run", and so the recalls from the others. It counts as away.
+    private static string[] ListStamps(IEnumerable<StoreSettings> stores)
+    {
+        var stamps = new ConcurrentQueue<string?>();
+        var readers = stores.Select(store => new Thread(() => stamps.Enqueue(StampOf(store))) { IsBackground = true })
+            .ToList();
+        readers.ForEach(reader => reader.Start());
+        readers.ForEach(reader => reader.Join(StampTimeout));
+        return [.. stamps.OfType<string>()];
+    }
+
+    private static bool IsFailure(Exception exception) =>
+        exception is NodeException or IOException or UnauthorizedAccessException;
 
     private static void Replace(string path, byte[] text)
     {
@@ -78,7 +103,7 @@ internal sealed class EarlierConfiguration(string state)
         {
             return access();
         }
-        catch (Exception exception) when (exception is NodeException or IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (IsFailure(exception))
         {
             return null;
         }

@@ -86,8 +86,11 @@ internal sealed class Invocation : ArchiverHost
     public override ArchiverSettings? RecallSettings(string archiveId, string volume) =>
         World.Configurations.GetValueOrDefault(Node.Name);
 
-    public override void RememberSettings(string archiveId, string file, IEnumerable<StoreSettings> stores) =>
+    public override string? RememberSettings(string archiveId, string file, IEnumerable<StoreSettings> stores)
+    {
         World.Configurations[Node.Name] = Settings;
+        return null;
+    }
 
     public override string[] ListCopiedStores(string archiveId, ArchiverSettings settings) => [];
 

@@ -41,10 +41,7 @@ internal sealed class InitCommandTests
     [Test]
     public async Task SwappedDisk_AfterAnInitWithoutTheVolume_IsStillCompared()
     {
-        Copy("A", "old");
-        await ArchiveAsync(11);
-        Move("A", "original");
-        Move("old", "A");
+        await SwapForOlderCopyAsync();
         _isMounted = false;
         _ = await RunAsync("init", 0);
 
@@ -63,6 +60,31 @@ internal sealed class InitCommandTests
 
         Copy("original", "B");
         Assert.That(await RunAsync("init", 0), Does.Contain("former store \"b\""));
+    }
+
+    [Test]
+    public async Task SwappedDisk_TogetherWithANewStore_IsNamedAndComparedNextTime()
+    {
+        await SwapForOlderCopyAsync();
+        _ = _root.CreateSubdirectory("B");
+        Configure("a=A", "b=B");
+        Assert.That(await RunAsync("init", 0), Does.Contain("\"a\"").And.Contain("not compared"));
+        Assert.That(await RunAsync("init", 1), Does.Contain("behind"));
+    }
+
+    [Test]
+    public async Task SwappedDisk_OnAHostThatHasOnlyRun_IsCompared()
+    {
+        _host = "two";
+        await SwapForOlderCopyAsync();
+        Assert.That(await RunAsync("init", 1), Does.Contain("behind"));
+    }
+
+    [Test]
+    public async Task Configuration_ThatCannotBeKept_IsReported()
+    {
+        _host = "archiver.json";
+        Assert.That(await RunAsync("init", 0), Does.Contain("cannot keep a copy of the configuration"));
     }
 
     [Test]
@@ -134,6 +156,14 @@ internal sealed class InitCommandTests
             target.Directory!.Create();
             File.Copy(file, target.FullName);
         }
+    }
+
+    private async Task SwapForOlderCopyAsync()
+    {
+        Copy("A", "old");
+        await ArchiveAsync(11);
+        Move("A", "original");
+        Move("old", "A");
     }
 
     // Each store is NAME=DIRECTORY.
