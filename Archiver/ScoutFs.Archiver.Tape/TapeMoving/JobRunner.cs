@@ -221,10 +221,13 @@ internal sealed class JobRunner(
 
     private async Task<string> DisableAsync(string drive, CancellationToken end)
     {
-        string? fault = await pool.Library.DisableAsync(drive, end);
+        var (fault, reserved) = await pool.Library.DisableAsync(drive, end);
         await pool.SaveDrivesAsync(end);
-        return fault is null ? "The store no longer uses it."
+        string result = fault is null ? "The store no longer uses it."
             : $"The store no longer uses it. Take its cartridge out at the library's panel: {fault}";
+        return reserved is null ? result : throw TapePool.Refusal(
+            $"{result} It may still be reserved: {reserved} Before another program uses it, repeat the command or "
+            + "power-cycle the drive.");
     }
 
     private async Task<string> EnableAsync(string drive, CancellationToken end)

@@ -161,6 +161,13 @@ public sealed class TapeDrive(IScsiDevice device, TimeProvider time)
             + "\"scoutfs-archiver tape takeover --force DRIVE\".");
     }
 
+    /// <summary>Takes over the reservation if another mover of the same store holds it.</summary>
+    public async Task InheritReservationAsync(ReservationKey own)
+    {
+        if (await ReadHolderAsync() is { } holder && holder != own.Value && own.HasSameStore(holder))
+            _ = await ReserveAsync(own);
+    }
+
     /// <summary>Removes the reservation and registration of this key, if they still exist.</summary>
     public async Task ReleaseAsync(ulong key)
     {

@@ -53,7 +53,7 @@ public sealed class BorrowedDrive(string name, string serial, LibraryAccess acce
         }
         finally
         {
-            await _bay.ReleaseAsync();
+            _ = await _bay.ReleaseAsync();
         }
     }
 }

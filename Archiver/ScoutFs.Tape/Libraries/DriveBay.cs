@@ -270,23 +270,32 @@ internal sealed class DriveBay(string name, LibraryAccess access) : IDisposable
 
     /// <summary>Gives up the lock on the cartridge and the reservation, even after a failure, and closes the device.
     /// </summary>
-    public async Task ReleaseAsync()
+    /// <param name="includesEarlier">Also give up a reservation that an earlier mover of the store has left.</param>
+    /// <returns>Why the drive may still be reserved; the next call then retries. Null if it is not.</returns>
+    public async Task<TapeException?> ReleaseAsync(bool includesEarlier = false)
     {
-        if (_mayBeReserved && Conflict is null)
+        TapeException? failure = null;
+        bool isOwn = _mayBeReserved;
+        if ((isOwn || includesEarlier) && Conflict is null)
         {
-            _ = await TryAsync(async () =>
+            failure = await TryAsync(async () =>
             {
                 await OpenAsync();
+                _mayBeReserved = true;
                 var drive = _drive ?? new TapeDrive(_device!, access.Time);
+                if (includesEarlier)
+                    await drive.InheritReservationAsync(access.ReservationKey);
 
                 // Another host removes the lock of a killed mover only by preempting this host's reservation.
-                await drive.LockAsync(false).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                if (isOwn)
+                    await drive.LockAsync(false).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 await drive.ReleaseAsync(access.ReservationKey.Value);
             });
         }
 
-        (_mayBeReserved, Tape) = (false, null);
+        (_mayBeReserved, Tape) = (_mayBeReserved && failure is not null, null);
         Dispose();
+        return _mayBeReserved ? failure : null;
     }
 
     /// <inheritdoc/>

@@ -151,10 +151,11 @@ public sealed class TapeLibrary : IDisposable
     }
 
     /// <summary>Stops the use of a drive when its turn has ended, and empties it if that is possible.</summary>
-    /// <returns>Why it could not be emptied; null if it was.</returns>
-    public async Task<string?> DisableAsync(string drive, CancellationToken end)
+    /// <returns>Why it could not be emptied, and why it may still be reserved; each null if that is not so.</returns>
+    public async Task<(string? Loaded, string? Reserved)> DisableAsync(string drive, CancellationToken end)
     {
         TapeException? failure = null;
+        TapeException? reserved = null;
         await WithDriveAsync(
             "",
             FindBay(drive),
@@ -163,11 +164,13 @@ public sealed class TapeLibrary : IDisposable
             {
                 if (bay is { Barcode: not null, Health.IsDisabled: false })
                     failure = await bay.TryAsync(() => EmptyAsync(bay, end));
-                await bay.ReleaseAsync();
+
+                // An attempt to empty it has taken over an earlier reservation, or says why it could not.
+                reserved = await bay.ReleaseAsync(includesEarlier: failure is null);
                 bay.Health = bay.Health with { IsDisabled = true };
             },
             end);
-        return failure?.Message;
+        return (failure?.Message, reserved?.Message);
     }
 
     /// <summary>Returns a drive to use, and forgets its failures and media types.</summary>

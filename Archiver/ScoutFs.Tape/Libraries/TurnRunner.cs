@@ -144,7 +144,7 @@ internal sealed class TurnRunner(
     {
         if (await robot!.PlaceAsync(bay, Barcode, end))
             Mounted?.Invoke();
-        await bay.ReleaseAsync();
+        _ = await bay.ReleaseAsync();
         bay.Activity = $"{turn.Activity} {Barcode}";
         await work(() => queue.ShouldYield(bay));
     }

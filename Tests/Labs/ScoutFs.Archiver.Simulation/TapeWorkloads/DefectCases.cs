@@ -31,6 +31,8 @@ internal sealed class DefectCases(TapeAdministrator admin) : TapeHistory(admin)
         Case("13-drive/media-type-is-remembered", one => one.RememberTypeAsync()),
         Case("13-drive/only-good-one-has-failed-last", one => one.FailGoodDriveOnceAsync()),
         Case("13-drive/disable", one => one.DisableAsync()),
+        Case("13-drive/disable-with-a-failed-release", one => one.FailReleaseAsync(hasService: false)),
+        Case("13-drive/disable-with-a-failed-release-in-a-service", one => one.FailReleaseAsync(hasService: true)),
         Case("13-drive/disable-without-changer", one => one.DisableSingleAsync()),
         Case("13-drive/disabled-with-a-wanted-cartridge", one => one.WantStuckAsync()),
         Case("13-cartridge/unwritable", one => one.FailCartridgeAsync()),
@@ -172,6 +174,26 @@ internal sealed class DefectCases(TapeAdministrator admin) : TapeHistory(admin)
         Admin.Tapes.Plan(ScsiFault.None);
         _ = await ExpectAsync(0, $"tape enable {drive.Path}");
         await EndAsync();
+    }
+
+    private async Task FailReleaseAsync(bool hasService)
+    {
+        await BeginAsync(new() { DriveCount = 2 });
+        var drive = Loaded;
+        if (hasService)
+        {
+            _ = Admin.Start("run");
+            await UntilAsync(2, () => drive.Reservations.Holder is not null, "the service does not reserve its drive");
+        }
+
+        Admin.Tapes.ChooseFault = call =>
+            call.Unit == drive && drive.Cartridge is null && call.Task.Operation == Operation.ReserveOut
+                ? ScsiFault.Error
+                : ScsiFault.None;
+        _ = await ExpectAsync(1, $"tape disable {drive.Path}", "may still be reserved");
+        Admin.Tapes.Plan(ScsiFault.None);
+        _ = await ExpectAsync(0, $"tape disable {drive.Path}");
+        Require(drive.Reservations.Holder is null, "a disabled drive is not free");
     }
 
     private async Task DisableSingleAsync()
