@@ -19,6 +19,9 @@ internal sealed class ClockLog(IReadOnlyList<ClockLog.Entry> entries)
     /// <summary>The clocks of two nodes may differ by this much.</summary>
     public const long ToleranceSeconds = 600;
 
+    /// <summary>How long a restore or an upload is protected from cleaning after its last sign of life.</summary>
+    public static readonly TimeSpan Grace = TimeSpan.FromDays(2);
+
     private const int MaxEntries = 1000;
     private const long HourSeconds = 3600;
 
@@ -103,24 +106,16 @@ internal sealed class ClockLog(IReadOnlyList<ClockLog.Entry> entries)
         if (keep == TimeSpan.Zero)
             return limit;
 
-        // A period of clock readings counts once, however often clocks have gone back and forth over it.
-        var counted = new List<(long From, long To)>();
-        long age = 0;
-        for (int i = Entries.Count - 1; i > 0; i--)
-        {
-            (long from, long to) = (Entries[i - 1].Time, Entries[i].Time);
-            foreach (var other in counted.Where(other => other.From < to && from < other.To))
-                to = Math.Min(to, other.From);
-            if (to <= from || Entries[i].Time - from > PlausibleSeconds(keep))
-                continue;
-            counted.Add((from, to));
-            age += to - from;
-            if (age >= keep.TotalSeconds)
-                return limit with { Seq = Entries.Skip(i - 1).Min(entry => entry.Seq) };
-        }
-
-        return limit with { Seq = 0 };
+        return limit with { Seq = FindPeriod(keep, countsGaps: false)?.Min(entry => entry.Seq) ?? 0 };
     }
+
+    /// <summary>The time to use instead of the last entry's for a deadline that was set <see cref="Grace"/> ahead. It
+    /// reaches the deadline only when the log has seen that period pass; 0: it has seen none.</summary>
+    /// <remarks>Archivers that run only weekly must end such periods too. So only the newest long step is taken for a
+    /// jump, and each earlier one counts for 36 hours.</remarks>
+    public long FindSeenTime() => FindPeriod(Grace, countsGaps: true) is { } period
+        ? Math.Min(Entries[^1].Time, period.Min(entry => entry.Time) + (long)Grace.TotalSeconds)
+        : 0;
 
     /// <summary>The seq of the last cleaning before a time; 0 if none is known.</summary>
     public ulong FindLastCleaning(long time) =>
@@ -130,6 +125,30 @@ internal sealed class ClockLog(IReadOnlyList<ClockLog.Entry> entries)
 
     private static long IntervalSeconds(TimeSpan keep) =>
         Math.Max(HourSeconds, (long)keep.TotalSeconds * 2 / MaxEntries);
+
+    // The fewest last entries that have seen a period pass; null: all have not.
+    private IEnumerable<Entry>? FindPeriod(TimeSpan period, bool countsGaps)
+    {
+        // A period of clock readings counts once, however often clocks have gone back and forth over it.
+        var counted = new List<(long From, long To)>();
+        var (age, plausible, hasJumped) = (0L, PlausibleSeconds(period), false);
+        for (int i = Entries.Count - 1; i > 0; i--)
+        {
+            (long from, long to) = (Entries[i - 1].Time, Entries[i].Time);
+            foreach (var other in counted.Where(other => other.From < to && from < other.To))
+                to = Math.Min(to, other.From);
+            bool isGap = Entries[i].Time - from > plausible;
+            if (to <= from || (isGap && !countsGaps))
+                continue;
+            counted.Add((from, to));
+            age += isGap && !hasJumped ? 0 : Math.Min(to - from, plausible);
+            hasJumped |= isGap;
+            if (age >= period.TotalSeconds)
+                return Entries.Skip(i - 1);
+        }
+
+        return null;
+    }
 
     private Task WriteAsync(IObjectStore store, string key, CancellationToken cancellation) => store.WriteTextAsync(
         key,

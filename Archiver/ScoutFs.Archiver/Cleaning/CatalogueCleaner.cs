@@ -148,7 +148,8 @@ internal sealed class CatalogueCleaner(
             time.GetUtcNow().ToUnixTimeSeconds(), await volume.GetCommittedSeqAsync(cancellationToken), true);
         var clock = await ClockLog.ReadAsync(view, fsid, cancellationToken);
         result.ClockWarning = TrustsClock ? null : clock.FindJump(now.Time, retention.Period);
-        var limit = clock.With(now, retention.Period).FindLimit(retention.Period);
+        var readings = clock.With(now, retention.Period);
+        var limit = readings.FindLimit(retention.Period);
         await new HistoryCoverage(view, fsid).AdvanceAsync(0, cancellationToken);
         var rules = new RuleRetention(volume, view, fsid, now, retention.Period)
         {
@@ -158,7 +159,10 @@ internal sealed class CatalogueCleaner(
         await rules.LoadAsync(cancellationToken);
         var expiry = new Expiry(volume, view, fsid, time)
         {
-            Executor = new DeletionExecutor(volume, view, owner, retention, rules, result.Add + Deleted),
+            Executor = new DeletionExecutor(volume, view, owner, retention, rules, result.Add + Deleted)
+            {
+                SeenTime = TrustsClock ? now.Time : readings.FindSeenTime(),
+            },
             IsPartial = result.IsIncremental,
             MergedBytes = format >= StoreMark.MergeFormat ? settings.ContainerSize : 0,
             Now = now,
@@ -225,7 +229,7 @@ internal sealed class CatalogueCleaner(
         string[] sources = [.. parts.Except(unread.Keys)];
         await expiry.CommitAsync(
             catalogue, () => DeletionExecutor.ReplacePartsAsync(view, writer.Parts, sources, end), end);
-        await view.DropUnfinishedAsync(time.GetUtcNow().UtcDateTime - ContainerCleaner.InProgress, end);
+        await view.DropUnfinishedAsync(expiry.AbandonedBefore.UtcDateTime, end);
         expiry.Result.HasSwept = true;
 
         async ValueTask WriteAsync(IReadOnlyList<InodeRecord> kept)

@@ -11,7 +11,8 @@ internal sealed record CleanResult
     /// <summary>What to report if <see cref="IsPostponed"/> is set.</summary>
     public const string PostponedMessage =
         "Old copies are kept until a later cleaning, because a restore may need them. It is running now, or it was "
-        + "killed or used --from in the last two days.";
+        + "killed or used --from, and archivers have not seen two days pass since. If all clocks were right, "
+        + "\"scoutfs-archiver clean --trust-clock\" goes by the clock alone.";
 
     /// <summary>Expired copies were kept because of a restore.</summary>
     public bool IsPostponed { get; set; }

@@ -22,9 +22,6 @@ namespace ScoutFs.Archiver.Cleaning;
 internal sealed class ContainerCleaner(
     IArchiveVolume volume, ulong fsid, Expiry expiry, BorrowedCopies borrowed, TimeProvider time)
 {
-    /// <summary>A copy that no record names may belong to a batch in progress for this long.</summary>
-    public static readonly TimeSpan InProgress = TimeSpan.FromDays(2);
-
     // Their members are in memory during one pass over the catalogue.
     private const int MaxMembersOfPass = 100_000;
 
@@ -104,7 +101,7 @@ internal sealed class ContainerCleaner(
 
     private bool IsWorthExamining(StoredContainer found) => _named.TryGetValue(found.First, out long named)
         ? found.IsWorthExamining(named)
-        : ContainerKey.IsMerged(found.First) || time.GetUtcNow() - found.Written > InProgress;
+        : ContainerKey.IsMerged(found.First) || found.Written < expiry.AbandonedBefore;
 
     // The catalogue is listed again, for the records written since. False: some cannot be read.
     private static async Task<bool> KeepRecordedAsync(

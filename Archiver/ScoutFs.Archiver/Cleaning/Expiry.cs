@@ -44,6 +44,9 @@ internal sealed class Expiry(IArchiveVolume volume, ArchiveView store, ulong fsi
     /// <summary>The time and seq that deletions get.</summary>
     public required ClockLog.Entry Now { get; init; }
 
+    /// <summary>A copy that no record names may belong to a batch in progress, unless it is from before this.</summary>
+    public DateTimeOffset AbandonedBefore => DateTimeOffset.FromUnixTimeSeconds(Executor.SeenTime) - ClockLog.Grace;
+
     /// <summary>Where the retention period begins.</summary>
     public required RetentionLimit Limit { get; init; }
 
@@ -74,7 +77,7 @@ internal sealed class Expiry(IArchiveVolume volume, ArchiveView store, ulong fsi
         if (_containers is null)
         {
             await _expired.ReadAsync(cancellationToken);
-            await _borrowed.FindAsync(Now.Time, cancellationToken);
+            await _borrowed.FindAsync(Executor.SeenTime, cancellationToken);
             (Result.IsPostponed, Executor.KnownLeases) = (_borrowed.IsRestoring, _borrowed.Leases);
         }
 

@@ -181,7 +181,7 @@ internal sealed class IncrementalCleaning(
         await new UnnamedCopies(volume, store, fsid, expiry).ProposeContainersAsync(catalogue, cancellationToken);
         expiry.Result.HasSwept = true;
         await expiry.CommitAsync(catalogue, () => Task.CompletedTask, cancellationToken);
-        await store.DropUnfinishedAsync(time.GetUtcNow().UtcDateTime - ContainerCleaner.InProgress, cancellationToken);
+        await store.DropUnfinishedAsync(expiry.AbandonedBefore.UtcDateTime, cancellationToken);
     }
 
     private async Task TakeSlicesAsync(SharedPass pass, CancellationToken cancellationToken)

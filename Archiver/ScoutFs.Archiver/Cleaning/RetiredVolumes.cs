@@ -102,7 +102,7 @@ internal sealed class RetiredVolumes(IArchiveVolume volume, ArchiveView store, u
         }
 
         var leases = await DeferredObjects.ListLeasesAsync(volume, store, number, end);
-        return leases.Any(lease => lease.Until > expiry.Now.Time) ? "a restore reads it" : null;
+        return leases.Any(lease => lease.Until > expiry.Executor.SeenTime) ? "a restore reads it" : null;
     }
 
     private async Task CollectAsync(ulong number, UsedCopies used, ArchiveView? replica, CancellationToken end)

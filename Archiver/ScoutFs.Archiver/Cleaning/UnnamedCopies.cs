@@ -52,7 +52,7 @@ internal sealed partial class UnnamedCopies(IArchiveVolume volume, ArchiveView s
     public async Task ProposeAsync(CancellationToken cancellationToken)
     {
         var limit = expiry.Rules.Extend(expiry.Limit);
-        long before = Math.Min(limit.Time, expiry.Now.Time - (long)ContainerCleaner.InProgress.TotalSeconds);
+        long before = Math.Min(limit.Time, expiry.AbandonedBefore.ToUnixTimeSeconds());
         foreach (string list in await _lists.ListAsync(limit with { Time = before }, cancellationToken))
         {
             foreach (string key in await _lists.ReadAsync(list, cancellationToken))
@@ -71,10 +71,9 @@ internal sealed partial class UnnamedCopies(IArchiveVolume volume, ArchiveView s
     public async Task ProposeContainersAsync(CatalogueSnapshot catalogue, CancellationToken cancellationToken)
     {
         const int BatchContainers = 100_000;
-        var before = DateTimeOffset.FromUnixTimeSeconds(expiry.Now.Time) - ContainerCleaner.InProgress;
         var old = store.ListAsync(ContainerKey.Indexes(fsid), cancellationToken)
             .Select(found => ContainerKey.TryParse(found.Key))
-            .Where(container => container?.Time < before)
+            .Where(container => container?.Time < expiry.AbandonedBefore)
             .Select(container => container!.Value.First);
         await foreach (string[] keys in old.Chunk(BatchContainers).WithCancellation(cancellationToken))
         {

@@ -31,7 +31,8 @@ internal static class CleanCommand
         var list = command.AddFlag("--list", "List what is deleted.");
         var trust = command.AddFlag(
             "--trust-clock",
-            "Also count the time in which no archiver ran, or a clock jumped, toward the retention and every --keep.");
+            "Also count the time in which no archiver ran, or a clock jumped, toward the retention, every --keep, "
+            + "and the two days that protect a restore or an upload.");
         var full = command.AddFlag(
             "--full",
             "Examine all inodes, not only those that have changed, and from archive format 4, look for copies "

@@ -34,6 +34,9 @@ internal sealed class DeletionExecutor(
     // A long plan is authorized again after this many entries.
     private const int EntriesOfCheck = 1000;
 
+    /// <inheritdoc cref="ClockLog.FindSeenTime"/>
+    public required long SeenTime { get; init; }
+
     /// <summary>The leases that the plans have allowed for. Any other one stops them.</summary>
     public IReadOnlyList<RestoreLease> KnownLeases { get; set; } = [];
 
@@ -158,10 +161,9 @@ internal sealed class DeletionExecutor(
     {
         await RequireAuthorityAsync(cancellationToken);
         bool isOwn = number == owner.Number;
-        long now = store.Set.Time.GetUtcNow().ToUnixTimeSeconds();
         return (isOwn || await Retirement.HasExpiredAsync(store, number, cancellationToken))
             && (await DeferredObjects.ListLeasesAsync(volume, store, number, cancellationToken))
-                .All(lease => lease.Until <= now && (!isOwn || KnownLeases.Contains(lease)))
+                .All(lease => lease.Until <= SeenTime && (!isOwn || KnownLeases.Contains(lease)))
             && (await Retirement.ListUsersAsync(store, number, cancellationToken)).All(user => user == owner.Number);
     }
 

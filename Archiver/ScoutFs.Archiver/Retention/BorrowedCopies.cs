@@ -25,7 +25,7 @@ internal sealed class BorrowedCopies(IArchiveVolume volume, ArchiveView store, u
 
     /// <summary>Finds the copies that ended restores still borrow, and deletes the leases that are no longer
     /// needed.</summary>
-    /// <param name="now">The time, in seconds since 1970.</param>
+    /// <param name="now">The result of <see cref="ClockLog.FindSeenTime"/>.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public async Task FindAsync(long now, CancellationToken cancellationToken)
     {

@@ -19,7 +19,7 @@ internal sealed class RestoreGuard(
     IArchiveVolume volume, ArchiveView store, ulong number, ulong source, TimeProvider time)
 {
     /// <summary>How long a lease lasts after its last renewal.</summary>
-    public static readonly TimeSpan Duration = TimeSpan.FromDays(2);
+    public static readonly TimeSpan Duration = ClockLog.Grace;
 
     private static readonly TimeSpan BetweenRenewals = TimeSpan.FromHours(1);
 
@@ -69,6 +69,12 @@ internal sealed class RestoreGuard(
 
     private string NewKey() => $"{ArchiveKeys.Restores(source)}{UniqueIds.New():n}";
 
-    private Task RenewAsync(RestoreLease lease, CancellationToken cancellationToken) =>
-        (lease with { Until = (time.GetUtcNow() + Duration).ToUnixTimeSeconds() }).WriteAsync(store, cancellationToken);
+    private async Task RenewAsync(RestoreLease lease, CancellationToken cancellationToken)
+    {
+        // The cleaners go by the clock log, which may have been ahead of this host for days.
+        var log = await Attempt.OrDefaultAsync(
+            () => ClockLog.ReadAsync(store, source, cancellationToken), exception => exception is StoreException);
+        long now = Math.Max(time.GetUtcNow().ToUnixTimeSeconds(), log?.Entries is [.., var last] ? last.Time : 0);
+        await (lease with { Until = now + (long)Duration.TotalSeconds }).WriteAsync(store, cancellationToken);
+    }
 }

@@ -241,6 +241,30 @@ internal sealed class IncrementalCleaningTests
     }
 
     [Test]
+    public async Task Container_WithoutARecord_OutlastsAClockJumpByTwoDays([Values(0UL, 1UL << 20)] ulong rewriteBelow)
+    {
+        var site = await BeginAsync("a", hasContainers: true);
+        var disk = site.Disks['a'];
+        site.Write(20);
+        site.Write(21);
+        string[] before = ObjectsOf(site, 'a');
+        disk.Accepts = key => ObjectKind.Part.Has(key) ? throw new StoreException("Killed.") : true;
+        _ = await site.CommandAsync("archive file20 file21");
+        disk.Accepts = _ => true;
+        string[] all = ObjectsOf(site, 'a');
+        Assert.That(all.Except(before), Has.One.Contain("/indexes/"));
+        Delete(site, 20);
+        Delete(site, 21);
+        site.Time.Advance(5 * Day);
+        for (int day = 0; day < 3; day++)
+        {
+            _ = await CleanAsync(site, 30 * Day, rewriteBelow, isFull: true);
+            Assert.That(ObjectsOf(site, 'a'), Is.EqualTo(day < 2 ? all : before), $"day {day}");
+            site.Time.Advance(Day);
+        }
+    }
+
+    [Test]
     public async Task Shorten_AfterAnInterruptedSweep_AlsoExaminesItsFinishedSlices()
     {
         var (site, shortened, other) = await KeepByRulesAsync("remove one");

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Archiver.Cleaning;
 using ScoutFs.Archiver.Files;
@@ -81,10 +82,53 @@ internal sealed class RestoreGuardTests(bool hasContainers)
         kill!();
         Assert.That(await CleanAsync(), Has.Property(nameof(CleanResult.IsPostponed)).True);
         Assert.That(await FindAsync("file12"), Is.Not.Null);
-        _site.Time.Advance(RestoreGuard.Duration);
+        _site.Time.Advance(RestoreGuard.Duration / 2);
+        Assert.That(await CleanAsync(), Has.Property(nameof(CleanResult.IsPostponed)).True);
+        _site.Time.Advance(RestoreGuard.Duration / 2);
         Assert.That(await CleanAsync(), Has.Property(nameof(CleanResult.IsPostponed)).False);
         Assert.That(await FindAsync("file12"), Is.Null);
         Assert.That(await AssertReadableAsync(), Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Clean_WithAClockThatIsAheadOfARunningRestore_KeepsItsCopies(
+        [Values(3, 400)] int days, [Values] bool isLasting)
+    {
+        var store = _site.Contents.Store;
+        var ahead = new FakeTimeProvider(_site.Time.GetUtcNow().AddDays(days));
+        for (int day = 0; isLasting && day < 4; day++)
+        {
+            ahead.Advance(TimeSpan.FromDays(1));
+            _ = await ClockLog.NoteAsync(store, Fsid, new(ahead.GetUtcNow().ToUnixTimeSeconds(), 1), default, None);
+        }
+
+        var cleaner = new CatalogueCleaner(_site.Volume, store, new(default, default), ahead);
+        await new RestoreGuard(_site.Volume, store, Fsid, Fsid, _site.Time).RunAsync(
+            async () =>
+            {
+                for (int round = 0; round < 3; round++)
+                {
+                    ahead.Advance(TimeSpan.FromMinutes(10));
+                    Assert.That((await cleaner.CleanAsync(Fsid, isDry: false, null, None)).IsPostponed);
+                }
+            },
+            None);
+        Assert.That(await _site.Contents.FindFaultAsync(_expired, None), Is.Null);
+    }
+
+    [Test]
+    public async Task Lease_OfAKilledRestore_EndsWithWeeklyCleaningsOrATrustedClock([Values] bool trustsClock)
+    {
+        Action? kill = null;
+        await RestoreAsync(isTree: false, () => Task.FromResult(kill = _site.Disks['a'].TakeBackup()));
+        kill!();
+        for (int week = 0; week < (trustsClock ? 1 : 4); week++)
+        {
+            _site.Time.Advance(TimeSpan.FromDays(7));
+            _ = await _site.CommandAsync(trustsClock ? "clean --trust-clock" : "clean");
+        }
+
+        Assert.That(await FindAsync("file12"), Is.Null);
     }
 
     [Test]
@@ -103,8 +147,12 @@ internal sealed class RestoreGuardTests(bool hasContainers)
         await guard.RunAsync(() => Task.FromResult(guard.HasBorrowed = true), None);
         await _site.CleanAsync();
         Assert.That(await _site.Contents.FindFaultAsync(_expired, None), Is.Null);
-        _site.Time.Advance(RestoreGuard.Duration);
-        await _site.CleanAsync();
+        for (int half = 0; half < 2; half++)
+        {
+            _site.Time.Advance(RestoreGuard.Duration / 2);
+            await _site.CleanAsync();
+        }
+
         Assert.That(await _site.Contents.FindFaultAsync(_expired, None), Is.Not.Null);
         Assert.That(Leases, Is.Empty);
     }
