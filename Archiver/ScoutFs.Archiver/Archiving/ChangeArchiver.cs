@@ -82,6 +82,9 @@ internal sealed class ChangeArchiver(
     /// <summary>Called when a batch has uploaded its data, which is then read back and recorded.</summary>
     public Action? Uploaded { get; init; }
 
+    /// <summary>Called when a batch has written records.</summary>
+    public Action? Recorded { get; init; }
+
     /// <summary>Called when a store that otherwise works has refused a file.</summary>
     public Action? StoreFailed { get; init; }
 
@@ -535,6 +538,7 @@ internal sealed class ChangeArchiver(
         await AddDirectoriesAsync(records, cancellation);
         var planning = DerivedXattrs.PlanAsync(volume, counted, cancellation);
         await Task.WhenAll(RecordAsync(fsid, records, cancellation), planning);
+        (records.Count > 0 ? Recorded : null)?.Invoke();
         return await TagAsync(tags, [.. await planning], fail, cancellation);
 
         async Task ArchiveOneAsync(InodeDescription file, Action uploaded, CancellationToken cancellationToken)

@@ -51,6 +51,7 @@ internal sealed class FileArchiving(
             after = await DescribeAsync(before.Keys, cancellationToken);
         }
 
+        await epoch.MarkRecordsAsync(cancellationToken);
         var causes = positions.ListCauses().ToDictionary(file => file.Ino, file => file.Cause);
         foreach (var (ino, old) in before.Where(file => causes.ContainsKey(file.Key)))
             contents.Store.Set.Failures.NoteFile(old.Inode, causes[ino]);

@@ -17,7 +17,7 @@ using ScoutFs.Hosting;
 namespace ScoutFs.Archiver.Ownership;
 
 /// <summary>The period since a volume was last rolled back or diverged from a clone, and its number in the archive.
-/// Only <see cref="HasEndedAsync"/> and <see cref="ClaimAsync"/> are thread-safe.</summary>
+/// Only <see cref="HasEndedAsync"/>, <see cref="ClaimAsync"/> and <see cref="NoteRecords"/> are thread-safe.</summary>
 /// <remarks>
 /// <para>A volume that was rolled back reuses inode numbers, versions and seqs. The archive therefore treats it as a
 /// new volume with the next number, which inherits the copies that its files name.</para>
@@ -39,6 +39,10 @@ internal sealed class VolumeEpoch
 
     // The seq of a marker that is durable on the volume and in the store.
     private ulong _reached;
+
+    // Interlocked: the calls of NoteRecords. And how many of them came before the last marker.
+    private long _recordedCount;
+    private long _markedCount;
 
     private VolumeEpoch(IArchiveVolume volume, ArchiveView store, ulong fsid, ulong life, DiskIdentity disks)
     {
@@ -220,12 +224,26 @@ internal sealed class VolumeEpoch
             throw new StoreException($"The archive {_store.Name} was rolled back.");
         await ClaimAsync(cancellationToken);
         var mark = new EpochMarker(_life, committedSeq);
+        long recordedCount = Interlocked.Read(ref _recordedCount);
         await _store.WriteDurablyAsync(
             ArchiveKeys.Announced(Number), mark.Seq.ToString(CultureInfo.InvariantCulture), cancellationToken);
         await _volume.SetMarkAsync(mark, cancellationToken);
         await ConfirmAsync(mark.Seq, cancellationToken);
+        _markedCount = recordedCount;
         foreach (ulong seq in seqs.Where(seq => seq < mark.Seq))
             await _store.DiscardAsync(KeyOf(seq), cancellationToken);
+    }
+
+    /// <summary>Notes that records were written, for <see cref="MarkRecordsAsync"/>.</summary>
+    public void NoteRecords() => Interlocked.Increment(ref _recordedCount);
+
+    /// <summary>Writes a marker if records were written since the last one. A backup of the store that lacks them then
+    /// lacks the marker too, and its restore is seen as a rollback.</summary>
+    /// <remarks>It also covers the new tags, so the pass that reads those needs no marker.</remarks>
+    public async Task MarkRecordsAsync(CancellationToken cancellationToken)
+    {
+        if (Interlocked.Read(ref _recordedCount) > _markedCount)
+            await MarkAsync(await _volume.CommitAsync(cancellationToken), cancellationToken);
     }
 
     /// <summary>Finds out whether the store has lost what was written to it, as by a restore from a backup.</summary>

@@ -156,6 +156,7 @@ internal sealed class Mover : IDisposable
         var pending = await ListPendingAsync(reached, cancellationToken);
         _ = await archiver.ArchiveBusyAsync(_life!.Number, _positions, pending, MarkAsync, cancellationToken);
         await DrainLargeAsync(cancellationToken);
+        await MarkRecordsAsync(cancellationToken);
 
         await _catalogue.MergeOnceAsync(cancellationToken);
 
@@ -219,6 +220,7 @@ internal sealed class Mover : IDisposable
             LargeFiles = large,
             Sharing = sliceUploaded is null ? _shared : null,
             Uploaded = sliceUploaded,
+            Recorded = _life!.NoteRecords,
             ReservedBlocks = _reservedBlocks,
             StoreFailed = _relief.OnStoreFailed,
             IsAwaited = () => _relief.WantedBlocks > 0,
@@ -314,7 +316,10 @@ internal sealed class Mover : IDisposable
                 archiver, _shares, space.CommittedSeq, space.CommittedSeq, cancellationToken);
             await DrainLargeAsync(cancellationToken);
             if (count == 0 ? _positions.IsSettled : ++passes == MaxPassesOnce)
+            {
+                await MarkRecordsAsync(cancellationToken);
                 return space.CommittedSeq;
+            }
 
             // Only other nodes' commits have to be waited for.
             await (count > 0 ? _volume.SyncAsync(cancellationToken) : Task.Delay(Pause, _time, cancellationToken));
@@ -336,6 +341,12 @@ internal sealed class Mover : IDisposable
     {
         using var held = await _marking.HoldAsync(cancellationToken);
         await _life!.MarkAsync(await _volume.CommitAsync(cancellationToken), cancellationToken);
+    }
+
+    private async Task MarkRecordsAsync(CancellationToken cancellationToken)
+    {
+        using var held = await _marking.HoldAsync(cancellationToken);
+        await _life!.MarkRecordsAsync(cancellationToken);
     }
 
     private async Task ShareWorkAsync(CancellationTokenSource mount)
@@ -503,6 +514,9 @@ internal sealed class Mover : IDisposable
 
             if (count < ChangeArchiver.BatchInodes)
             {
+                // A marker must not delay the work for which a writer waits.
+                if (_relief.Horizon <= urgent)
+                    await MarkRecordsAsync(cancellationToken);
                 var timeout = _relief.Horizon <= urgent ? PollInterval : _relief.IsUrgent ? UrgentPollInterval : Pause;
                 await Signal.WaitAsync(changed, timeout, _time, cancellationToken);
             }

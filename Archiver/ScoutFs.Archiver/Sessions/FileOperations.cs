@@ -36,7 +36,10 @@ internal static class FileOperations
         await VolumeRecord.WriteAsync(
             store, epoch.Number, settings.Volume, session.Time.GetUtcNow().ToUnixTimeSeconds(), cancellationToken);
         var contents = ContentsOf(session);
-        var archiver = new ChangeArchiver(volume, store, settings.Archive, contents, report, session.Time);
+        var archiver = new ChangeArchiver(volume, store, settings.Archive, contents, report, session.Time)
+        {
+            Recorded = epoch.NoteRecords,
+        };
         return new FileArchiving(volume, epoch, archiver, contents, new ExcludedPaths(settings.Archive.Exclude));
     }
 
