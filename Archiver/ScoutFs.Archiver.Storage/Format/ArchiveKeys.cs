@@ -15,6 +15,8 @@ namespace ScoutFs.Archiver.Format;
 /// </remarks>
 internal static class ArchiveKeys
 {
+    private const string Next = "next-";
+
     private const int FolderShift = 12;
 
     /// <summary>The key of one version of a file's data.</summary>
@@ -71,6 +73,15 @@ internal static class ArchiveKeys
     /// <summary>The seq of the newest <see cref="EpochMarker"/>, which is written here before it is on the
     /// volume.</summary>
     public static string Announced(ulong fsid) => StoreKeys.OfVolume(fsid) + "announced";
+
+    /// <summary>The name in <see cref="Reached"/> that announces one marker. Unlike <see cref="Announced"/>, a slower
+    /// archiver cannot overwrite it.</summary>
+    public static string NextName(ulong seq) => $"{Next}{seq}";
+
+    /// <summary>The seq of such a name; null for any other.</summary>
+    public static ulong? NextSeqOf(string name) =>
+        name.StartsWith(Next, StringComparison.Ordinal)
+        && ulong.TryParse(name.AsSpan(Next.Length), NumberStyles.None, provider: null, out ulong seq) ? seq : null;
 
     /// <summary>The exclude patterns that all archived files were checked against.</summary>
     public static string Policy(ulong fsid) => StoreKeys.OfVolume(fsid) + "policy";

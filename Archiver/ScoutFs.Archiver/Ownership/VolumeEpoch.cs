@@ -219,19 +219,26 @@ internal sealed class VolumeEpoch
             return;
 
         // A new marker would hide a rollback of the store.
-        var (lostSeq, seqs) = await InspectStoreAsync(cancellationToken);
+        var (lostSeq, names) = await InspectStoreAsync(cancellationToken);
         if (lostSeq is not null)
             throw new StoreException($"The archive {_store.Name} was rolled back.");
         await ClaimAsync(cancellationToken);
         var mark = new EpochMarker(_life, committedSeq);
         long recordedCount = Interlocked.Read(ref _recordedCount);
+        await _store.WriteTextAsync(
+            ArchiveKeys.Reached(Number) + ArchiveKeys.NextName(mark.Seq), "A marker follows.\n", cancellationToken);
         await _store.WriteDurablyAsync(
             ArchiveKeys.Announced(Number), mark.Seq.ToString(CultureInfo.InvariantCulture), cancellationToken);
         await _volume.SetMarkAsync(mark, cancellationToken);
         await ConfirmAsync(mark.Seq, cancellationToken);
         _markedCount = recordedCount;
-        foreach (ulong seq in seqs.Where(seq => seq < mark.Seq))
-            await _store.DiscardAsync(KeyOf(seq), cancellationToken);
+
+        // If the credentials may not delete, these accumulate, and each attempt costs a request.
+        foreach (string name in names.Where(name => (SeqOf(name) ?? ArchiveKeys.NextSeqOf(name)) < mark.Seq))
+        {
+            if (!await _store.DiscardAsync(ArchiveKeys.Reached(Number) + name, cancellationToken))
+                break;
+        }
     }
 
     /// <summary>Notes that records were written, for <see cref="MarkRecordsAsync"/>.</summary>
@@ -258,20 +265,26 @@ internal sealed class VolumeEpoch
         _reached = Math.Max(_reached, seq);
     }
 
+    private static ulong? SeqOf(string name) =>
+        ulong.TryParse(name, CultureInfo.InvariantCulture, out ulong seq) ? seq : null;
+
     private Task<List<ulong>> ListReachedAsync(CancellationToken cancellationToken) =>
         _store.ListNumbersAsync<ulong>(ArchiveKeys.Reached(Number), cancellationToken);
 
-    // The result of FindStoreRollbackAsync, and the seqs that the store has.
-    private async Task<(ulong? LostSeq, List<ulong> Seqs)> InspectStoreAsync(CancellationToken cancellationToken)
+    // The result of FindStoreRollbackAsync, and the names of the markers that the store has.
+    private async Task<(ulong? LostSeq, List<string> Names)> InspectStoreAsync(CancellationToken cancellationToken)
     {
         // Read the volume first, because a marker is announced in the store before it is set on the volume.
         var mark = await _volume.FindMarkAsync(cancellationToken);
-        var seqs = await ListReachedAsync(cancellationToken);
-        if (mark.Life != _life || mark.Seq == 0 || seqs.Exists(seq => seq >= mark.Seq))
-            return (null, seqs);
+        var names = await _store.ListNamesAsync(ArchiveKeys.Reached(Number), cancellationToken);
+        if (mark.Life != _life || mark.Seq == 0
+            || names.Exists(name => SeqOf(name) >= mark.Seq || ArchiveKeys.NextSeqOf(name) == mark.Seq))
+            return (null, names);
+
+        // Earlier releases announce their markers only here.
         string? text = await _store.ReadTextAsync(ArchiveKeys.Announced(Number), cancellationToken);
         bool isAnnounced = ulong.TryParse(text, CultureInfo.InvariantCulture, out ulong last) && last >= mark.Seq;
-        return (isAnnounced ? null : mark.Seq, seqs);
+        return (isAnnounced ? null : mark.Seq, names);
     }
 
     // The store's greatest seq and the volume's marker; null: the number is not this volume's.

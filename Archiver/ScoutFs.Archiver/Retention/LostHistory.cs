@@ -127,7 +127,7 @@ internal sealed class LostHistory(ArchiveView store, ulong number)
         // Only the first store has markers announced to it.
         ulong? announced = NumberOf(await store.ReadTextAsync(ArchiveKeys.Announced(number), end));
         var names = await store.ListNamesAsync(_markers, end);
-        if (names.Select(PositionOf).Append(announced).Max() is { } stated)
+        if (names.Select(name => PositionOf(name) ?? ArchiveKeys.NextSeqOf(name)).Append(announced).Max() is { } stated)
             return (stated, true);
 
         // Earlier releases gave a further store only its marker less one, and its head after the first replication.

@@ -133,7 +133,7 @@ internal sealed class StoreConnection(Invocation command, SimStore store) : Stor
 
         // "tape recover" writes the markers of all volumes, and replication their "whole-" notes.
         if (value is not null && store == World.Site.Stores[0] && command.Args[0] != "tape"
-            && key.Split("/reached/") is [_, var name] && !name.StartsWith("whole-", StringComparison.Ordinal))
+            && key.Split("/reached/") is [_, [>= '0' and <= '9', ..]])
             World.Numbers[command.Node.Volume] = ManualRecovery.NumberOf(key);
     }
 

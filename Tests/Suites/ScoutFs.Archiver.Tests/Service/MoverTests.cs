@@ -152,7 +152,7 @@ internal sealed class MoverTests
         await RunOnceAsync(archive);
         Assert.That((await ReadAsync(archive, Fsid))[0].Mode, Is.EqualTo(0x41c0));
         Assert.That(await archive.Volume.FindMarkAsync(None), Is.EqualTo(mark));
-        Assert.That(archive.Store.Objects.Keys, Has.One.Contain("/reached/"));
+        Assert.That(archive.Store.Objects.Keys, Has.One.Match(@"/reached/\d").And.One.Contain("/reached/next-"));
     }
 
     [Test]
