@@ -151,7 +151,7 @@ internal sealed class CatalogueCleaner(
         var readings = clock.With(now, retention.Period);
         var limit = readings.FindLimit(retention.Period);
         await new HistoryCoverage(view, fsid).AdvanceAsync(0, cancellationToken);
-        var rules = new RuleRetention(volume, view, fsid, now, retention.Period)
+        using var rules = new RuleRetention(volume, view, fsid, now, retention.Period)
         {
             TrustsClock = TrustsClock,
             Shortened = Shortened,

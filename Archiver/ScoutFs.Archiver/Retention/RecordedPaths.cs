@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
@@ -12,7 +13,7 @@ namespace ScoutFs.Archiver.Retention;
 
 /// <summary>Finds the paths of records: through the volume's directories, and through the catalogue for those that
 /// are deleted. For one cleaning. Not thread-safe.</summary>
-internal sealed class RecordedPaths(IArchiveVolume volume, ArchiveView store, ulong fsid)
+internal sealed class RecordedPaths(IArchiveVolume volume, ArchiveView store, ulong fsid) : IDisposable
 {
     private const int MaxCached = 100_000;
 
@@ -27,6 +28,19 @@ internal sealed class RecordedPaths(IArchiveVolume volume, ArchiveView store, ul
     private readonly HashSet<ulong> _existing = [];
     private readonly Dictionary<ulong, RecordedLink[]> _recorded = [];
     private bool _hasMetDamage;
+
+    // Earlier contents of _links and _existing. Each has whole paths, so it can be checked for moves by itself.
+    private ScratchFile? _spilled;
+    private int _spillCount;
+
+    /// <summary>With this many directories in memory, the next lookup first moves them to a temporary file.</summary>
+    public int MaxLinks { get; init; } = MaxCached;
+
+    /// <summary>The directories in memory.</summary>
+    public int LinkCount => _links.Count;
+
+    /// <inheritdoc/>
+    public void Dispose() => _spilled?.Dispose();
 
     /// <summary>The path of an entry; null if a directory on the way is unknown.</summary>
     public async Task<string?> FindAsync(LinkRecord entry, CancellationToken cancellationToken)
@@ -47,6 +61,8 @@ internal sealed class RecordedPaths(IArchiveVolume volume, ArchiveView store, ul
     /// unknown ones.</summary>
     public async Task<List<string?>> ListAllAsync(LinkRecord entry, ulong seq, CancellationToken cancellationToken)
     {
+        if (_links.Count >= MaxLinks)
+            Spill();
         List<string?> paths = [];
         var open = new Stack<(LinkRecord? Link, string Below)>([(entry, "")]);
         for (int steps = 0; open.TryPop(out var next); steps++)
@@ -75,7 +91,49 @@ internal sealed class RecordedPaths(IArchiveVolume volume, ArchiveView store, ul
     public async Task<List<(string? From, string? To)>> TakeMovesAsync(CancellationToken end)
     {
         List<(string? From, string? To)> moves = [];
-        var current = new RecordedPaths(volume, store, fsid);
+        await TakeMovesAsync(moves, end);
+        using var spilled = _spilled;
+        using var reader = spilled?.ReadFrom(0);
+        for (_spilled = null; _spillCount > 0; _spillCount--)
+        {
+            for (int left = reader!.ReadInt32(); left > 0; left--)
+            {
+                var (ino, exists, parent) = (reader.ReadUInt64(), reader.ReadBoolean(), reader.ReadUInt64());
+                _links[ino] = reader.ReadBoolean() ? new() { Directory = parent, Name = reader.ReadString() } : null;
+                _ = exists && _existing.Add(ino);
+            }
+
+            await TakeMovesAsync(moves, end);
+        }
+
+        return moves;
+    }
+
+    private void Spill()
+    {
+        _spilled ??= new ScratchFile();
+        _spilled.Writer.Write(_links.Count);
+        foreach (var (ino, link) in _links)
+        {
+            var writer = _spilled.Writer;
+            writer.Write(ino);
+            writer.Write(_existing.Contains(ino));
+            writer.Write(link?.Directory ?? 0);
+            writer.Write(link is not null);
+            if (link is not null)
+                writer.Write(link.Name);
+        }
+
+        _spilled.Writer.Flush();
+        _spillCount++;
+        _links.Clear();
+        _existing.Clear();
+    }
+
+    // Checks the directories in memory, and forgets them.
+    private async Task TakeMovesAsync(List<(string? From, string? To)> moves, CancellationToken end)
+    {
+        using var current = new RecordedPaths(volume, store, fsid);
         foreach (ulong[] batch in _existing.Chunk(VolumeQueries.BatchInodes).ToList())
         {
             var found = (await volume.PeekEachAsync(batch, null, end)).ToDictionary(one => one.Inode.Ino);
@@ -92,7 +150,6 @@ internal sealed class RecordedPaths(IArchiveVolume volume, ArchiveView store, ul
 
         _links.Clear();
         _existing.Clear();
-        return moves;
     }
 
     private async Task<LinkRecord?> FindLinkAsync(ulong directory, CancellationToken end)

@@ -30,7 +30,7 @@ namespace ScoutFs.Archiver.Retention;
 /// <param name="now">The start of the cleaning.</param>
 /// <param name="period">The archive's retention period.</param>
 internal sealed class RuleRetention(
-    IArchiveVolume volume, ArchiveView store, ulong fsid, ClockLog.Entry now, TimeSpan period)
+    IArchiveVolume volume, ArchiveView store, ulong fsid, ClockLog.Entry now, TimeSpan period) : IDisposable
 {
     private static readonly RetentionLimit Any = new(long.MaxValue, ulong.MaxValue);
 
@@ -50,6 +50,9 @@ internal sealed class RuleRetention(
 
     /// <summary>The rules whose current period, or removal, replaces the recorded one.</summary>
     public IReadOnlyCollection<string> Shortened { get; init; } = [];
+
+    /// <inheritdoc/>
+    public void Dispose() => _paths.Dispose();
 
     /// <summary>Reads the rules of the volume and of its history, and notes the clock for each period.</summary>
     /// <exception cref="NodeException">A rule cannot be shortened.</exception>
