@@ -29,6 +29,7 @@ internal sealed class ShareModeClaims
     private readonly FileSystem _fs;
     private readonly IShareModes _shares;
     private readonly TimeProvider _time;
+    private readonly RefusalReports _reports;
     private readonly CreationOptions _claimingCreation;
 
     // Guarded by _mutex: the files that are open for writing, and when the leader was last asked about Windows nodes.
@@ -40,7 +41,7 @@ internal sealed class ShareModeClaims
     /// <summary>Creates the claims of a cluster mount.</summary>
     public ShareModeClaims(FileSystem fs, IShareModes shares, TimeProvider time)
     {
-        (_fs, _shares, _time) = (fs, shares, time);
+        (_fs, _shares, _time, _reports) = (fs, shares, time, new RefusalReports(time));
         _claimingCreation = new CreationOptions([], Pos: 0, Made: ClaimNew);
     }
 
@@ -87,7 +88,7 @@ internal sealed class ShareModeClaims
     /// <returns>None, FileInUse, Cancelled, Isolated.</returns>
     public async ValueTask<FsError> ClaimChangeAsync(ulong ino, uint mode, CancellationToken interrupted)
     {
-        if (!NeedsClaim(mode) || !IsUnclaimed(ino))
+        if (!IsUnclaimed(ino) || !NeedsClaim(mode))
             return FsError.None;
         var error = await AcquireAsync(Writing(ino), interrupted);
         if (error != FsError.None)
@@ -109,6 +110,8 @@ internal sealed class ShareModeClaims
     /// <returns>None, FileInUse, Cancelled, Isolated, Corrupt, Io.</returns>
     public async ValueTask<FsError> ClaimChangeAsync(ulong ino, CancellationToken interrupted)
     {
+        if (!IsUnclaimed(ino))
+            return FsError.None;
         var (error, item) = await _fs.GetAttributesAsync(ino, interrupted);
         return error == FsError.None ? await ClaimChangeAsync(ino, item.Mode, interrupted) : error;
     }
@@ -187,7 +190,9 @@ internal sealed class ShareModeClaims
         var error = await _shares.AcquireAfterClosesAsync(claim, _time, interrupted);
         if (error != FsError.WouldBlock)
             return error;
-        Refused(claim.Key.Ino, _shares.FindHolder(claim.Key));
+        var holder = _shares.FindHolder(claim.Key);
+        if (_reports.IsDue(claim.Key.Ino, holder.Rid))
+            Refused(claim.Key.Ino, holder);
         return FsError.FileInUse;
     }
 }

@@ -332,6 +332,8 @@ internal sealed partial class FuseOperations
             // It must not wait for a recall, because the caller may be the agent.
             bool isComplete = await _deferred.TryDrainAllAsync(request.Interrupted);
             var result = await _fs.SyncNamesAsync(request.Interrupted);
+            if (result == FsError.None)
+                result = _deferred.TakeAnyLoss();
             request.Reply(result == FsError.None && !isComplete ? FsError.WouldBlock : result);
             return;
         }

@@ -271,8 +271,9 @@ internal sealed partial class FuseOperations
     {
         ulong directory = request.Header.Node;
         bool isOfDirectory = request.Header.Opcode == FuseOpcode.RmDir;
-        var (error, claim) =
-            await (_shareModes?.ClaimRemovalAsync(directory, request.Name, request.Interrupted) ?? default);
+        var (error, claim) = !isOfDirectory && _shareModes is not null
+            ? await _shareModes.ClaimRemovalAsync(directory, request.Name, request.Interrupted)
+            : default;
         if (error == FsError.None)
             error = await _fs.UnlinkAsync(directory, request.Name, isOfDirectory, request.Interrupted);
         _shareModes?.Release(claim);

@@ -33,6 +33,9 @@ internal sealed class DeferredWriteback
 
     // The error of each file whose deferred writes were lost, kept until the next fsync reports it.
     private readonly Dictionary<ulong, FsError> _losses = [];
+
+    // The last of those errors, kept until the next syncfs reports it.
+    private FsError _mountLoss;
     private volatile int _lossCount;
     private volatile int _count;
     private long _bytes;
@@ -113,6 +116,16 @@ internal sealed class DeferredWriteback
         {
             _ = _losses.Remove(ino, out var error);
             _lossCount = _losses.Count;
+            return error;
+        }
+    }
+
+    /// <summary>The same for any file. The file's own fsync still reports the error.</summary>
+    public FsError TakeAnyLoss()
+    {
+        lock (_mutex)
+        {
+            (var error, _mountLoss) = (_mountLoss, FsError.None);
             return error;
         }
     }
@@ -322,8 +335,11 @@ internal sealed class DeferredWriteback
                     continue;
                 file.Writes.RemoveAt(0);
                 _bytes -= next.Bytes.Length;
-                if (error != FsError.None && _losses.TryAdd(file.Ino, error))
-                    _lossCount = _losses.Count;
+                if (error != FsError.None)
+                {
+                    _ = _losses.TryAdd(file.Ino, error);
+                    (_lossCount, _mountLoss) = (_losses.Count, error);
+                }
             }
 
             _pendingWrites.Remove(next);

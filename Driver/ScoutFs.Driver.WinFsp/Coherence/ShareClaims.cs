@@ -26,9 +26,6 @@ internal sealed class ShareClaims(FileSystem fs, OpenFiles open, TimeProvider ti
 
     private const ShareBits Denials = ShareBits.DeniesReading | ShareBits.DeniesWriting | ShareBits.DeniesDeleting;
 
-    // Applications retry a refused open many times a second.
-    private static readonly TimeSpan ReportInterval = TimeSpan.FromMinutes(1);
-
     private readonly FileSystem _fs = fs;
     private readonly OpenFiles _open = open;
     private readonly IShareModes? _shares = fs.Shares;
@@ -40,7 +37,7 @@ internal sealed class ShareClaims(FileSystem fs, OpenFiles open, TimeProvider ti
     private readonly Dictionary<OpenFile, ShareClaim> _claims = [];
     private readonly Lock _claimsMutex = new();
 
-    private readonly (ulong Ino, ulong Rid, long Timestamp)[] _reported = new (ulong, ulong, long)[64];
+    private readonly RefusalReports _reports = new(time);
 
     /// <summary>Whether other nodes may have the volume mounted.</summary>
     public bool HasOtherNodes => _shares is not null;
@@ -195,7 +192,7 @@ internal sealed class ShareClaims(FileSystem fs, OpenFiles open, TimeProvider ti
     {
         if (_shares!.IsServed)
             return false;
-        if (IsReportDue(FormatConstants.RootIno, 0))
+        if (_reports.IsDue(FormatConstants.RootIno, 0))
             _events.WriterUnprotected(path, pattern);
         return true;
     }
@@ -274,20 +271,7 @@ internal sealed class ShareClaims(FileSystem fs, OpenFiles open, TimeProvider ti
     {
         // A holder that does not write has refused the open by its own share mode.
         var holder = _shares!.FindHolder(ShareKeyOf(file));
-        if ((holder.Rid != 0 && !holder.Bits.HasFlag(ShareBits.Writes)) || !IsReportDue(file.Ino, holder.Rid))
-            return;
-        _events.WriterRefused(file.Path, pattern, holder.Describe());
-    }
-
-    private bool IsReportDue(ulong ino, ulong rid)
-    {
-        lock (_claimsMutex)
-        {
-            ref var last = ref _reported[ino % (ulong)_reported.Length];
-            if (last.Ino == ino && last.Rid == rid && _time.GetElapsedTime(last.Timestamp) < ReportInterval)
-                return false;
-            last = (ino, rid, _time.GetTimestamp());
-            return true;
-        }
+        if ((holder.Rid == 0 || holder.Bits.HasFlag(ShareBits.Writes)) && _reports.IsDue(file.Ino, holder.Rid))
+            _events.WriterRefused(file.Path, pattern, holder.Describe());
     }
 }

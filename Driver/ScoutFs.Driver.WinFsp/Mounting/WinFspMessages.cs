@@ -137,6 +137,13 @@ internal static partial class WinFspMessages
         this ILogger log, FileOperation operation, string mountPoint, int seconds, int limitSeconds);
 
     [LoggerMessage(
+        3213,
+        LogLevel.Warning,
+        "The mount waits until the leader and all Linux nodes have responded or are fenced. Run \"scoutfs status\" on "
+        + "the leader to find unresponsive nodes")]
+    public static partial void MountWaitsForNodes(this ILogger log);
+
+    [LoggerMessage(
         6150,
         LogLevel.Warning,
         "{Path} cannot be opened for writing: it matches the single-writer pattern {Pattern}, and {Node} has it open. "

@@ -237,15 +237,8 @@ public sealed class WinFspMount : IAsyncDisposable
                 $"Cannot read the volume's root directory ({FsErrorTable.TextOf(error)}). Check the volume.");
         }
 
-        // From now until this node unmounts, Linux nodes check share modes.
-        var presence = new ShareClaim(ShareKey.WindowsNodes, ShareBits.Reads);
-        if (fs.Shares is { } shares
-            && (error = await shares.AcquireWhenFreeAsync(presence, time, cancellationToken)) != FsError.None)
-        {
-            throw new WinFspException(
-                $"Cannot announce this node to the Linux nodes ({FsErrorTable.TextOf(error)}). Run \"scoutfs status\" "
-                + "on the leader to find nodes that do not respond, and mount again.");
-        }
+        if (fs.Shares is { } shares)
+            await AnnounceAsync(shares, log, time, cancellationToken);
 
         // A notification could miss a renamed file, and Windows would keep data that an archive agent has replaced.
         if (options.IsCached && !options.UsesNotifySessions)
@@ -367,6 +360,21 @@ public sealed class WinFspMount : IAsyncDisposable
         catch (Exception exception) when (exception is WinFspException or TypeLoadException or TimeoutException)
         {
             _log.WaitVolumeUnusable(MountPoint, exception.Message.TrimEnd('.'));
+        }
+    }
+
+    // From now until this node unmounts, Linux nodes check share modes.
+    private static async Task AnnounceAsync(
+        IShareModes shares, ILogger log, TimeProvider time, CancellationToken cancellationToken)
+    {
+        using var slow = time.CreateTimer(
+            _ => log.MountWaitsForNodes(), null, DispatcherWaits.WarningDelay, Timeout.InfiniteTimeSpan);
+        var presence = new ShareClaim(ShareKey.WindowsNodes, ShareBits.Reads);
+        if (await shares.AcquireWhenFreeAsync(presence, time, cancellationToken) is not FsError.None and var error)
+        {
+            throw new WinFspException(
+                $"Cannot announce this node to the Linux nodes ({FsErrorTable.TextOf(error)}). Run \"scoutfs status\" "
+                + "on the leader to find nodes that do not respond, and mount again.");
         }
     }
 

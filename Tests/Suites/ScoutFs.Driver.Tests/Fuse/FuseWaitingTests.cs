@@ -216,6 +216,8 @@ internal sealed class FuseWaitingTests : MountedFixture
         _ = await WaitersAsync(1);
         Assert.That(Fs.FailWaiting(_ino, 0, 9, DataWaitOp.Write, Failure), Is.EqualTo(1));
         Assert.That(await lost.Task, Is.EqualTo((_ino, Block, 4096, Failure)));
+        Assert.That((await AskAsync(FuseOpcode.SyncFs, FormatConstants.RootIno, 0UL)).Errno, Is.EqualTo(Enospc));
+        Assert.That((await AskAsync(FuseOpcode.SyncFs, FormatConstants.RootIno, 0UL)).Errno, Is.Zero);
         Assert.That((await AskAsync(FuseOpcode.Fsync, _ino, default(FuseFsyncIn))).Errno, Is.EqualTo(Enospc));
     }
 
