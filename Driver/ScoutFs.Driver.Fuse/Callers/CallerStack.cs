@@ -6,7 +6,8 @@ using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Driver.Fuse.Callers;
 
-/// <summary>Tells from /proc/TID/stack (proc(5)) why a thread needs the attributes of a directory.</summary>
+/// <summary>Tells from /proc/TID/stack (proc(5)) why a thread needs the attributes of a directory, and
+/// what it waits for.</summary>
 /// <remarks>FUSE sends the same GETATTR for a path walk and for an operation that has locked the directory. Reading
 /// the stack needs CAP_SYS_ADMIN. A stack that cannot be read counts as a path walk. Thread-safe.</remarks>
 internal static class CallerStack
@@ -38,8 +39,12 @@ internal static class CallerStack
         bool Has(string prefix) => stack.Contains("] " + prefix, StringComparison.Ordinal);
     }
 
-    private static string Read(uint thread) =>
-        File.ReadAllText(string.Create(CultureInfo.InvariantCulture, $"/proc/{thread}/stack"));
+    /// <summary>Whether a thread certainly waits for the lock of a page. This needs no capability.</summary>
+    public static bool IsLockingPage(uint thread) =>
+        Try(() => Read(thread, "wchan").Contains("folio", StringComparison.Ordinal));
+
+    private static string Read(uint thread, string file = "stack") =>
+        File.ReadAllText(string.Create(CultureInfo.InvariantCulture, $"/proc/{thread}/{file}"));
 
     private static bool Try(Func<bool> read)
     {

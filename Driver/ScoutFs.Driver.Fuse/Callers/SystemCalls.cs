@@ -46,6 +46,9 @@ internal sealed class SystemCalls
         return values[ValueCount - 1] != 0;
     }
 
+    /// <summary>Whether the thread sleeps outside a system call.</summary>
+    public static bool IsPageFault(ReadOnlySpan<byte> line, Architecture _) => line.StartsWith("-1 "u8);
+
     /// <summary>Identifies the call that a thread is blocked in.</summary>
     /// <param name="thread">The caller.</param>
     /// <param name="parse">Interprets the line.</param>

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Diagnostics;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Driver.Fuse.Callers;
 using ScoutFs.Driver.Fuse.PageCache;
 using ScoutFs.Driver.Fuse.Primitives;
 using ScoutFs.Driver.Fuse.Protocol;
@@ -148,9 +149,9 @@ internal sealed class InodeSizeSync(
     /// </summary>
     /// <remarks>The caller holds a lease, so the true size is stable. The stat(2) that lowers the size then blocks on
     /// the pages of that READ, so a second call observes the result.</remarks>
-    /// <returns>False during a resize, which may need the lock, or after a timeout. The caller then returns its lease.
-    /// </returns>
-    public async ValueTask<bool> TryLowerAsync(OpenFileState file)
+    /// <returns>None; Stale during a resize, which may need the lock, or after a timeout, so that the caller returns
+    /// its lease; FileInUse if a writer will raise the size past EOF as soon as the READ ends.</returns>
+    public async ValueTask<FsError> LowerAsync(OpenFileState file)
     {
         const int blockedMs = 2;
         ulong? pending = PendingSizeOf(file.Ino);
@@ -158,32 +159,37 @@ internal sealed class InodeSizeSync(
         if ((pending is null && !MayBeTooLarge(file))
             || await fs.GetAttributesAsync(file.Ino, default) is not (FsError.None, var item))
         {
-            return true;
+            return FsError.None;
         }
 
         if (pending > item.Size.Value)
-            return false;
+            return FsError.Stale;
         var timeout = Task.Delay(LongestLoan);
         var write = AnsweredWriteOf(file);
         while (true)
         {
             var peeked = PeekCachedAsync(file.Ino);
             if (await Task.WhenAny(peeked, timeout) == timeout)
-                return false;
+                return FsError.Stale;
             if (await peeked is not { } cached || cached <= item.Size.Value)
                 break;
             if (PendingSizeOf(file.Ino) is not null)
-                return false;
+                return FsError.Stale;
             _ = await StatAsync(file.Ino, isUrgent: true).EndsWithinAsync(blockedMs);
             if (timeout.IsCompleted)
-                return false;
+                return FsError.Stale;
         }
 
         // An append that a truncate has overtaken is about to raise the size, unless it waits for these pages.
         if (write.End > item.Size)
-            return FuseNative.IsWaitingForPage((int)write.Thread, "/proc");
+        {
+            return !FuseNative.IsWaitingForPage((int)write.Thread, "/proc") ? FsError.Stale
+                : CallerStack.IsLockingPage(write.Thread) ? FsError.FileInUse
+                : FsError.None;
+        }
+
         file.CheckedDoubt = doubt;
-        return true;
+        return FsError.None;
     }
 
     /// <summary>Returns the kernel's size of a file, or null if it is not available.</summary>

@@ -1,8 +1,10 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Runtime.InteropServices;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Driver.Fuse.Callers;
 using ScoutFs.Driver.Fuse.Dentries;
 using ScoutFs.Driver.Fuse.PageCache;
 using ScoutFs.Driver.Fuse.Protocol;
@@ -37,6 +39,7 @@ internal sealed class PageCacheCoherence(
     private const WriteFlags UntilAllIsThere = WriteFlags.IsWriteBack | WriteFlags.OnlyWaits;
 
     private readonly MappedHoles _holes = new(fs);
+    private readonly SystemCalls _calls = new();
 
     /// <summary>Files that are open or have pages.</summary>
     public OpenFileTable Files { get; } = open;
@@ -96,7 +99,7 @@ internal sealed class PageCacheCoherence(
 
         for (long? staleSinceMs = null; ;)
         {
-            var (error, read) = await FetchAsync(file, offset, target, request.Pinned, isAccess, interrupted);
+            var (error, read) = await FetchAsync(request, file, offset, target, isAccess);
             if (error == FsError.None)
                 return (error, read);
             request.Pinned?.Release();
@@ -121,7 +124,9 @@ internal sealed class PageCacheCoherence(
             if (error == FsError.None)
                 continue;
             file.OnReadReady(pages);
-            return (error, 0);
+
+            // The kernel repeats a failed readahead by itself, and programs repeat a call after EINTR.
+            return (error == FsError.FileInUse ? FsError.Cancelled : error, 0);
         }
     }
 
@@ -273,14 +278,11 @@ internal sealed class PageCacheCoherence(
 
     // Stale: the kernel's size is too large or is changing, so a process could see zeros that are not in the file.
     // WouldBlock: the mount was suspended meanwhile, and its invalidation may have skipped these pages.
+    // FileInUse: the READ must fail.
     private async ValueTask<(FsError Error, int Read)> FetchAsync(
-        OpenFileState file,
-        ulong offset,
-        Memory<byte> target,
-        PinnedChunks? pinned,
-        bool isAccess,
-        CancellationToken interrupted)
+        FuseRequest request, OpenFileState file, ulong offset, Memory<byte> target, bool isAccess)
     {
+        var (pinned, interrupted) = (request.Pinned, request.Interrupted);
         if (await file.PageLock.EnterSharedAsync(interrupted) != FsError.None)
             return (FsError.Cancelled, 0);
         var mode = file.WriterCount > 0 ? LockMode.Write : LockMode.Read;
@@ -302,8 +304,12 @@ internal sealed class PageCacheCoherence(
             if (!await Sizes.TrySettleForReadAsync(file, offset, read == 0 ? 0 : offset + (ulong)read))
                 return (FsError.Stale, 0);
             file.OnLeased(mode);
-            if (file.CachedReaderCount > 0 && read < target.Length && !await Sizes.TryLowerAsync(file))
-                return (FsError.Stale, 0);
+            if (file.CachedReaderCount > 0 && read < target.Length
+                && await CheckLastPageAsync(file, request.Header.Pid) is not FsError.None and var refusal)
+            {
+                return (refusal, 0);
+            }
+
             var pages = OpenFileState.PagesOf(offset, (ulong)target.Length);
             file.Buffered?.OnSupplied(pages);
             if (mode == LockMode.Write)
@@ -320,6 +326,21 @@ internal sealed class PageCacheCoherence(
                 fs.EndFetch(lease);
             file.PageLock.LeaveShared();
         }
+    }
+
+    // If a writer waits for the page, it may raise the size before read(2) looks at it. A page fault sees zeros past
+    // EOF anyway, and a failure would raise SIGBUS.
+    private async ValueTask<FsError> CheckLastPageAsync(OpenFileState file, uint reader)
+    {
+        var error = await Sizes.LowerAsync(file);
+        if (error != FsError.FileInUse)
+            return error;
+        return !_calls.TryRead(reader, MayBePageFault, out bool isFault) ? FsError.Stale
+            : isFault ? FsError.None
+            : error;
+
+        static bool MayBePageFault(ReadOnlySpan<byte> line, Architecture cpu) =>
+            line.IsEmpty || SystemCalls.IsPageFault(line, cpu);
     }
 
     // A handoff that this call waits for may be blocked on the page of a buffered WRITE, which needs the page lock. So

@@ -1,5 +1,4 @@
 using System;
-using System.Runtime.InteropServices;
 using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.Callers;
 using ScoutFs.Driver.Fuse.Primitives;
@@ -47,7 +46,7 @@ internal sealed class MappedHoles(FileSystem fs)
             return false;
         ulong end = Math.Min(wanted.Offset + wanted.Length, item.Size);
         ulong holes = await fs.CountHolesAsync(ino, wanted.Offset, end, request.Interrupted);
-        if (holes == 0 || (_calls.TryRead(thread, IsPageFault, out bool isFault) && !isFault))
+        if (holes == 0 || (_calls.TryRead(thread, SystemCalls.IsPageFault, out bool isFault) && !isFault))
             return false;
         if (await HasFreeAsync(Add(ino, item, (long)holes) + SpareBlocks, request))
             return false;
@@ -56,7 +55,7 @@ internal sealed class MappedHoles(FileSystem fs)
         ulong owed = Add(ino, item, -(long)holes);
         if (wanted.Length > Environment.SystemPageSize)
             return true;
-        return await _calls.IdentifyAsync(thread, IsPageFault)
+        return await _calls.IdentifyAsync(thread, SystemCalls.IsPageFault)
             && !await TryAllocateAsync(request, wanted.Offset, end, owed + holes);
     }
 
@@ -94,7 +93,4 @@ internal sealed class MappedHoles(FileSystem fs)
     // A recall reports a full volume itself, but it leaves holes as they are.
     private static bool IsSparse(in InodeItem item) =>
         item.OnlineBlocks.Value + item.OfflineBlocks.Value < FileIoContext.BlocksOf(item.Size);
-
-    // The thread sleeps outside a system call.
-    private static bool IsPageFault(ReadOnlySpan<byte> line, Architecture _) => line.StartsWith("-1 "u8);
 }

@@ -7,6 +7,7 @@ using NUnit.Framework;
 using ScoutFs.Platform.Threading;
 using ScoutFs.Posix.Tests.Kernel;
 using ScoutFs.Testing.Sizes;
+using ScoutFs.Testing.Syscalls;
 
 using static ScoutFs.Testing.Syscalls.OpenFlags;
 
@@ -187,6 +188,34 @@ public sealed class CrossCacheTests : ClusterFixture
         }
 
         await rewriting;
+    }
+
+    // A stopped node delays the reply to the append, unless it is the leader. The writer then waits for the page that
+    // the reader has locked.
+    [Test]
+    public async Task CachedReader_WhenATruncateOvertakesAnAppend_GetsDataOrEintr([Range(0, 2)] int stopped)
+    {
+        var (here, there, name) = (Roots[(stopped + 1) % 3], Roots[(stopped + 2) % 3], $"rotated {stopped}");
+        here.Write(name, new string('x', 1000));
+        await Task.Delay(100);
+        using OpenFile reader = here.Open(name), rotator = there.Open(name, O_WRONLY);
+        Assert.That(reader.TextAt(0, 1), Is.EqualTo("x"));
+        using OpenFile writer = here.Open(name, O_WRONLY | O_APPEND);
+        byte[] bytes = new byte[Page];
+
+        Cluster.SetStopped(stopped, true);
+        var appending = Task.Run(() => writer.Write("appended").Ok());
+        await Task.Delay(200);
+        var truncating = Task.Run(() => rotator.Truncate(10).Ok());
+        await Task.Delay(400);
+        var reading = Task.Run(() => reader.ReadAt(0, bytes));
+        await Task.Delay(1000);
+        Cluster.SetStopped(stopped, false);
+        await Task.WhenAll(appending, truncating, reading);
+
+        if (await reading is { Error: not Errno.EINTR } read)
+            Assert.That(bytes[..(int)read.Ok()], Has.None.Zero);
+        Assert.That(reader.TextAt(0, Page), Does.Match("^x{10}(appended)?$"));
     }
 
     [Test]
