@@ -172,14 +172,12 @@ internal sealed class FileComparing(
         InodeDescription file, CopyRecord copy, CancellationToken cancellationToken)
     {
         var inode = file.Inode;
-        if (!Restores)
-        {
-            // Keeps "scoutfs accept" from accepting data that is known to be wrong.
-            if (file is { IsDamaged: true, IsCorrupt: false })
-                await comparer.MarkAsync(inode, cancellationToken);
-            return FileResult.Failed(DataComparer.CorruptReason);
-        }
 
+        // Keeps "scoutfs accept" from accepting data that is known to be wrong, also if the restore fails.
+        if (file is { IsDamaged: true, IsCorrupt: false })
+            await comparer.MarkAsync(inode, cancellationToken);
+        if (!Restores)
+            return FileResult.Failed(DataComparer.CorruptReason);
         if (ReleaseRefusal is not null)
             return FileResult.Failed($"Its data is corrupt, and must be released to be restored. {ReleaseRefusal}");
         try

@@ -78,6 +78,18 @@ internal sealed class FileComparingTests
         Assert.That(site.Volume.Read(11)![1..], Is.EqualTo(SimulatedSite.DataOf(11)[1..]));
     }
 
+    // "scoutfs accept" refuses only a file with this mark.
+    [Test]
+    public async Task Restore_OfARepairedFileThatFails_MarksItAsCorrupt()
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        site.Volume.Corrupt(11, 0);
+        site.Volume.MarkAsRepaired(11);
+        await site.DamageAsync('a', 11);
+        Assert.That((await CompareAsync(site, restores: true))[11].Message, Does.Contain("no copy is intact"));
+        Assert.That((await site.Volume.PeekAsync([11], None)).Single().IsCorrupt);
+    }
+
     [Test]
     public async Task Marks_OfARepair_AreJudgedByTheData([Values] bool hasContainers, [Values] bool losesRoot)
     {
