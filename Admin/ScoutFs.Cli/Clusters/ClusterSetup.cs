@@ -269,8 +269,15 @@ internal sealed class ClusterSetup(CliConsole console, ClusterHost host, Cluster
                     new(ClusterSettings.XattrName, Encoding.ASCII.GetBytes(settings.ToString())),
                     new(JoinSecret.XattrName, secret.Encrypt(fsid, token)),
                 ];
-                var error = await mount.Fs.Settings.ChangeAsync(_ => changes, cancellationToken);
+
+                // Only the missing key shows that a copy has replaced the other settings, so they are restored with it.
+                SettingChange[] all = [];
+                var error = await mount.Fs.Settings.ChangeAsync(
+                    old => all = [.. changes.UnionBy(new SecuritySettings(old).Restoration, static one => one.Name)],
+                    cancellationToken);
                 mount.Require(error, "store the cluster's settings");
+                foreach (var restored in all.Skip(changes.Length))
+                    console.Note($"The setting {restored.Name} had been removed or replaced, and was restored.");
                 return true;
             },
             cancellationToken);

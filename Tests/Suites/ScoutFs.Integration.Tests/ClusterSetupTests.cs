@@ -10,6 +10,7 @@ using NUnit.Framework;
 using ScoutFs.Cli;
 using ScoutFs.Cli.Clusters;
 using ScoutFs.Cli.Mounts;
+using ScoutFs.Cli.Offline.Files;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Runtime.Security;
@@ -17,6 +18,7 @@ using ScoutFs.Platform.Text;
 using ScoutFs.Testing;
 using ScoutFs.Testing.Time;
 using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Offline.Mkfs;
 using ScoutFs.Volume.Primitives;
 
@@ -186,6 +188,44 @@ internal sealed class ClusterSetupTests
             again.ExpectFailure("init failed: File exists (17)", "mkfs --force");
         else
             _ = again.Expect(0);
+    }
+
+    [Test]
+    public async Task Init_AfterACopyOverTheSettings_RestoresLinuxNodes([Values("allow 10.0.0.4", null)] string? own)
+    {
+        _ = (await _first.InitAsync(_nodes, "-A", Slot0, NoService)).Expect(0);
+        byte[]? list = own is null ? null : Encoding.ASCII.GetBytes(own);
+        var before = await ChangeAsync(
+            new(SettingNames.ClusterJoin, null), new(SettingNames.LinuxNodes, "allow 10.9.9.9"u8.ToArray()));
+        _ = await ChangeAsync(
+            new(SettingNames.ClusterJoin, before.ValueOf(SettingNames.ClusterJoin)) { IsBackupOnly = true },
+            new(SettingNames.LinuxNodes, list) { IsBackupOnly = true });
+
+        var again = (await _first.InitAsync(Slot0, NoService)).Expect(0);
+
+        var after = await ChangeAsync();
+        Assert.That(after.ValueOf(SettingNames.LinuxNodes), Is.EqualTo(list));
+        Assert.That(after.Damaged, Is.Empty);
+        Assert.That(again.Error, Does.Contain(SettingNames.LinuxNodes));
+
+        // Returns the settings before the changes.
+        Task<SecuritySettings> ChangeAsync(params SettingChange[] changes) => VolumeMount.RunAsync(
+            new CliConsole(Stream.Null, TextWriter.Null, false, false, TimeProvider.System),
+            new VolumeMountOperands.Values(_images.Meta, _images.Data, IsTakeOver: false),
+            async mount =>
+            {
+                SecuritySettings? found = null;
+                var error = await mount.Fs.Settings.ChangeAsync(
+                    stored =>
+                    {
+                        found = new SecuritySettings(stored);
+                        return changes;
+                    },
+                    CancellationToken.None);
+                Assert.That(error, Is.EqualTo(FsError.None));
+                return found!;
+            },
+            CancellationToken.None);
     }
 
     [Test]
