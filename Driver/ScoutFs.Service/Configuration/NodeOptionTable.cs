@@ -225,7 +225,8 @@ internal static class NodeOptionTable
             "scrub_interval_days", 0, 3650,
             (options, value) => options with { ScrubIntervalDays = (int)value },
             options => options.ScrubIntervalDays > 0 ? (ulong)options.ScrubIntervalDays : null,
-            "starts a scrub of the metadata on this node at this interval, unless one is running or paused; 0: never")
+            "starts a scrub of the metadata on this node at this interval, or resumes one that an error has paused, "
+            + "unless one is running or paused by request; 0: never")
             with { Default = "0" },
         NodeOption.Number(
             "workers", 0, 64,

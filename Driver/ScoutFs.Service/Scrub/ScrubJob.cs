@@ -44,6 +44,7 @@ internal sealed class ScrubJob
     // Guarded by _lock. A request completes and replaces _changed, which ends the current run.
     private readonly ScrubStatus _status;
     private ScrubPosition _position;
+    private long? _failedAtMs;
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Loads the state of the last scrub.</summary>
@@ -76,10 +77,16 @@ internal sealed class ScrubJob
     // The caller holds _lock.
     private bool IsUnfinished => _status.State is ScrubState.Running or ScrubState.Paused;
 
+    // The caller holds _lock. An administrator's pause has no message.
+    private bool HasFailed => _status is { State: ScrubState.Paused, Message.Length: > 0 };
+
+    // The caller holds _lock. A scrub that keeps failing is resumed once per interval, and after a mount if overdue.
+    private long IntervalStartMs => (HasFailed ? _failedAtMs : null) ?? _status.StartedAtMs;
+
     // The caller holds _lock. A start in the future, from a clock that was ahead, postpones no scrub.
-    private long NextAtMs => _plan.Options.ScrubIntervalDays == 0 || IsUnfinished ? 0
-        : _status.StartedAtMs > ClockSkew.LatestAt(_time.GetUtcNow()).ToUnixTimeMilliseconds() ? NowMs
-        : _status.StartedAtMs + (_plan.Options.ScrubIntervalDays * TimeSpan.MillisecondsPerDay);
+    private long NextAtMs => _plan.Options.ScrubIntervalDays == 0 || (IsUnfinished && !HasFailed) ? 0
+        : IntervalStartMs > ClockSkew.LatestAt(_time.GetUtcNow()).ToUnixTimeMilliseconds() ? NowMs
+        : IntervalStartMs + (_plan.Options.ScrubIntervalDays * TimeSpan.MillisecondsPerDay);
 
     private long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -116,7 +123,7 @@ internal sealed class ScrubJob
             lock (_lock)
             {
                 if (NextAtMs is > 0 and var due && due <= NowMs)
-                    Apply(new ScrubRequest { Action = ScrubAction.Start });
+                    Apply(new ScrubRequest { Action = HasFailed ? ScrubAction.Resume : ScrubAction.Start });
                 (changed, isRunning) = (_changed.Task, _status.State == ScrubState.Running);
             }
 
@@ -190,7 +197,7 @@ internal sealed class ScrubJob
         {
             bool isExpected = exception is VolumeException;
             string reason = isExpected ? exception.Message : $"Internal error: {exception.Message} See the log.";
-            _ = run.Update(status => (status.State, status.Message) = (ScrubState.Paused, reason));
+            _ = run.Update(status => (status.State, status.Message, _failedAtMs) = (ScrubState.Paused, reason, NowMs));
             _log.ScrubFailed(isExpected ? null : exception, _plan.Meta, reason);
         }
 

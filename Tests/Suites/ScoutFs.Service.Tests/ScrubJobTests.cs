@@ -106,6 +106,30 @@ public sealed class ScrubJobTests
         return job.Summary!.StartedAtMs == time.GetUtcNow().ToUnixTimeMilliseconds();
     }
 
+    [Test]
+    [CancelAfter(60_000)]
+    public async Task Run_AfterAnErrorHasPausedIt_ResumesOncePerIntervalUnlessAnAdministratorPausesIt(
+        [Values] bool isPaused, [Values] bool isRemounted)
+    {
+        var time = new FakeTimeProvider();
+        var meta = new ThrowingDevice(_volume.Meta);
+        var job = NewJob(meta, "scrub_interval_days=7", time);
+        long startedAtMs = job.Control(Start).StartedAtMs;
+        Assert.That((await RunToEndAsync(job)).State, Is.EqualTo(ScrubState.Paused));
+        if (isPaused)
+            _ = job.Control(new ScrubRequest { Action = ScrubAction.Pause });
+        job = isRemounted ? NewJob(meta, "scrub_interval_days=7", time) : job;
+
+        foreach (var (days, isDue) in ((int, bool)[])[(6, false), (1, true), (6, false), (1, true)])
+        {
+            time.Advance(TimeSpan.FromDays(days));
+            int reads = meta.ReadCount;
+            var status = await RunToEndAsync(job);
+            Assert.That(meta.ReadCount > reads, Is.EqualTo(isDue && !isPaused));
+            Assert.That(status.StartedAtMs, Is.EqualTo(startedAtMs));
+        }
+    }
+
     private static async Task<ScrubStatus> RunToEndAsync(ScrubJob job)
     {
         using var unmount = new CancellationTokenSource();
@@ -140,6 +164,18 @@ public sealed class ScrubJobTests
         {
             await Task.Delay(Timeout.Infinite, cancellationToken);
             return FsError.Io;
+        }
+    }
+
+    private sealed class ThrowingDevice(IBlockDevice device) : PassingDevice(device)
+    {
+        public int ReadCount { get; private set; }
+
+        public override ValueTask<FsError> ReadAsync(
+            long offsetBytes, Memory<byte> buffer, CancellationToken cancellationToken)
+        {
+            ReadCount++;
+            throw new VolumeException(FsError.Io, "The disk has failed.");
         }
     }
 
