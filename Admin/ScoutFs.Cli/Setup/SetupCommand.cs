@@ -65,7 +65,7 @@ internal static class SetupCommand
             Notes =
             {
                 "Requires administrator privileges.",
-                "--stop-service also succeeds if an unmount was forced or has failed.",
+                "--stop-service fails if the service has stopped, but a volume was not unmounted cleanly.",
                 "--configuration and --restart-service also secure the service's folder: whatever other users could "
                 + "have written there is renamed to NAME.untrusted-ID.",
             },
@@ -125,10 +125,10 @@ internal static class SetupCommand
     private static async Task StopAsync(CliConsole console, CancellationToken cancellationToken)
     {
         using var service = WindowsService.Open(ServiceName);
-        int processId = service?.ProcessId ?? 0;
-        if (processId == 0)
+        using var process = OpenProcess(service?.ProcessId ?? 0);
+        if (process is null)
             return;
-        console.Note($"The service {ServiceName} is unmounting its volumes. It stops when all data is on disk.");
+        console.Note($"The service {ServiceName} is unmounting its volumes.");
         using var limit = new CancellationTokenSource(StopLimit, console.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
@@ -137,12 +137,7 @@ internal static class SetupCommand
                 await Task.Delay(PollInterval, console.Time, either.Token);
 
             // The service's files stay in use until its process has exited.
-            using var process = Process.GetProcessById(processId);
             await process.WaitForExitAsync(either.Token);
-        }
-        catch (ArgumentException)
-        {
-            // The process has already exited.
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested)
         {
@@ -150,6 +145,32 @@ internal static class SetupCommand
                 FsError.DeviceBusy,
                 $"The service {ServiceName} did not stop within {StopLimit.TotalMinutes} minutes and is still "
                 + "stopping. Run \"scoutfs status\" to see what its volumes are waiting for.");
+        }
+
+        if (process.ExitCode != 0)
+        {
+            throw new VolumeException(
+                FsError.Io,
+                $"The service {ServiceName} has stopped with code {process.ExitCode}: a volume was not unmounted "
+                + "cleanly, and may have lost changes that were not synced. See service.log and the volume's log. The "
+                + "next mount recovers the volume.");
+        }
+    }
+
+    // Null if it is not running. Windows keeps the exit code of a process only while a handle to it is open.
+    private static Process? OpenProcess(int processId)
+    {
+        Process? process = null;
+        try
+        {
+            process = processId == 0 ? null : Process.GetProcessById(processId);
+            _ = process?.SafeHandle;
+            return process;
+        }
+        catch (Exception exception) when (exception is ArgumentException or InvalidOperationException)
+        {
+            process?.Dispose();
+            return null;
         }
     }
 

@@ -49,6 +49,10 @@ internal sealed class MountSupervisor
     /// <summary>Receives the result of the first attempt, which is then not retried if it fails; may be null.</summary>
     public TaskCompletionSource<ServiceReply>? FirstMount { get; init; }
 
+    /// <summary>Whether the last node that used the volume failed to unmount it, crashed or was killed. Read it after
+    /// <see cref="RunAsync"/> has returned.</summary>
+    public bool IsUnclean { get; private set; }
+
     /// <summary>The longest time that stopping a volume can take.</summary>
     /// <param name="timeout">How long the node waits for a busy mount.</param>
     public static TimeSpan MaxShutdownTime(TimeSpan timeout) =>
@@ -105,6 +109,7 @@ internal sealed class MountSupervisor
             }
 
             int code = await exit;
+            IsUnclean = report is { Error: null } ? code != ExitCodes.Success : IsUnclean || code == ExitCodes.NotClean;
             if (stop.IsCancellationRequested)
             {
                 _log.VolumeEnded(_volume, code);
@@ -165,6 +170,7 @@ internal sealed class MountSupervisor
         catch (TimeoutException)
         {
             _log.VolumeKilled(_volume);
+            IsUnclean = true;
             child.Kill();
         }
 

@@ -29,8 +29,9 @@ internal static class ServiceProgram
             new HostApplicationBuilderSettings { ContentRootPath = AppContext.BaseDirectory });
         builder.Services.Configure<HostOptions>(
             options => options.ShutdownTimeout = MountSupervisor.MaxShutdownTime(settings.UnmountTimeout) + Spare);
-        builder.Services.AddHostedService(_ => new VolumesService(
-            settings, configuration, TimeProvider.System, log.CreateLogger(), force.Token));
+        using var volumes = new VolumesService(
+            settings, configuration, TimeProvider.System, log.CreateLogger(), force.Token);
+        builder.Services.AddSingleton<IHostedService>(volumes);
         if (OperatingSystem.IsWindows())
             ShutdownLifetime.AddTo(builder.Services, force.Cancel);
         using var host = builder.Build();
@@ -39,6 +40,9 @@ internal static class ServiceProgram
 
         // The host handles the signals of Linux, but not a closed console or a logoff.
         await host.WaitForShutdownAsync(OperatingSystem.IsWindows() ? force.Token : CancellationToken.None);
-        return ExitCodes.Success;
+
+        // Only the process has this code. The service's status keeps 0, because with the installer's failure flag
+        // Windows restarts a service that stops with any other, even on request.
+        return volumes.HasEndedCleanly ? ExitCodes.Success : ExitCodes.NotClean;
     }
 }

@@ -30,6 +30,11 @@ internal sealed class SupervisedVolumes(
 
     private readonly Lock _lock = new();
     private readonly List<Entry> _entries = [];
+    private volatile bool _isUnclean;
+
+    /// <summary>Whether all nodes have exited, and the stop has left no volume that was not unmounted cleanly.
+    /// </summary>
+    public bool HasEndedCleanly => WaitForEndAsync().IsCompletedSuccessfully && !_isUnclean;
 
     /// <summary>Keeps a configured volume mounted.</summary>
     public void Add(string name, string mountPoint)
@@ -177,6 +182,8 @@ internal sealed class SupervisedVolumes(
         if (await Task.WhenAny(running, released) == released)
             await end.CancelAsync();
         await running;
+        if (supervisor.IsUnclean && stop.IsCancellationRequested)
+            _isUnclean = true;
     }
 
     private sealed record Entry(string MountPoint, TaskCompletionSource Released, Task Running);

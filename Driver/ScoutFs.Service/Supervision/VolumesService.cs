@@ -19,11 +19,17 @@ internal sealed class VolumesService(
     ServiceSettings settings, string? configuration, TimeProvider time, ILogger log, CancellationToken force)
     : BackgroundService
 {
+    private volatile SupervisedVolumes? _volumes;
+
+    /// <inheritdoc cref="SupervisedVolumes.HasEndedCleanly"/>
+    public bool HasEndedCleanly => _volumes?.HasEndedCleanly != false;
+
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         log.ServiceStarting(settings.Volumes.Count, configuration ?? SettingsFiles.HostFile);
         var volumes = new SupervisedVolumes(StartNode, settings.UnmountTimeout, time, log, stoppingToken, force);
+        _volumes = volumes;
         foreach (var (name, volume) in settings.Volumes)
             volumes.Add(name, volume.MountPoint);
         if (OperatingSystem.IsWindows())

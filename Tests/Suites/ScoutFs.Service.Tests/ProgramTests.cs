@@ -191,6 +191,31 @@ public sealed class ProgramTests
         Assert.That(log, Does.Contain("good exited with code 0"));
     }
 
+    [Test]
+    public async Task Service_WhoseNodeDiesDuringTheStop_ExitsWithNotClean(CancellationToken cancellationToken)
+    {
+        await File.WriteAllTextAsync(
+            Configuration,
+            $$"""
+            {
+              "logging": { "directory": "{{_directory}}" },
+              "unmount": { "timeoutSeconds": 600 },
+              "volumes": {
+                "good": { "meta": "{{_directory}}/meta", "data": "{{_directory}}/data", "mountPoint": "{{MountPoint}}" }
+              }
+            }
+            """,
+            cancellationToken);
+        using var service = Run("--service", "--config", Configuration);
+        using var node = Process.GetProcessById(await FindNodeAsync(except: 0, cancellationToken));
+        using var open = File.OpenHandle(Path.Combine(MountPoint, "a"), FileMode.Create, FileAccess.Write);
+        await SignalAsync(service, cancellationToken);
+        await WaitUntilBusyAsync(cancellationToken);
+        node.Kill();
+        await service.WaitForExitAsync(cancellationToken);
+        Assert.That(service.ExitCode, Is.EqualTo(2));
+    }
+
     private static async Task SignalAsync(Process process, CancellationToken cancellationToken)
     {
         using var kill = Process.Start("kill", [process.Id.ToString(CultureInfo.InvariantCulture)]);

@@ -52,6 +52,20 @@ internal sealed class SupervisedVolumesTests : IDisposable
         Assert.That((await CallAsync(Release, cancellationToken)).Error, Does.Contain("does not supervise"));
     }
 
+    [TestCase(ExitCodes.Success, ExpectedResult = true)]
+    [TestCase(ExitCodes.NotClean, ExpectedResult = false)]
+    [TestCase(137, ExpectedResult = false)]
+    public async Task<bool> Stop_AfterARestart_IsCleanOnlyIfTheLastUnmountIs(int code)
+    {
+        var (first, second) = (Prepare(TestChild.Mounted()), Prepare(TestChild.Mounted(isObedient: false)));
+        first.End(137);
+        _volumes.Add("archive", "S:");
+        await _stop.CancelAsync();
+        second.End(code);
+        await _volumes.WaitForEndAsync();
+        return _volumes.HasEndedCleanly;
+    }
+
     [Test]
     public async Task Configured_AddedTwiceWhileTheServiceRuns_IsStartedOnce(CancellationToken cancellationToken)
     {
