@@ -45,13 +45,7 @@ internal static class ClusterChangeCommands
             new Argument<string>("ADDRESS") { Description = Address }),
         CreateMoveVoter(),
         CreateFreeze(),
-        Complete(
-            new("thaw", "Ends a freeze.")
-            {
-                Examples = { new("cluster thaw /mnt/archive", "After the snapshots of both disks") },
-                Notes = { "It succeeds only if the freeze has lasted until now. Otherwise discard the snapshots." },
-            },
-            _ => new() { Kind = ChangeKind.Thaw }),
+        CreateThaw(),
         Complete(
             new("renew", "Renews the certificates of all mounted nodes.")
             {
@@ -137,10 +131,34 @@ internal static class ClusterChangeCommands
             {
                 Options = { timeout },
                 Examples = { new("cluster freeze /mnt/archive", "Then take the snapshots, and thaw") },
+                Notes = { "The line that starts with \"ID: \" has the ID for \"cluster thaw --id\"." },
             },
             parse => parse.GetValue(timeout) is { } seconds
                 ? new() { Kind = ChangeKind.Freeze, TimeoutS = uint.CreateSaturating(seconds) }
                 : new() { Kind = ChangeKind.Freeze });
+    }
+
+    private static CliCommand CreateThaw()
+    {
+        var id = new Option<string>("--id")
+        {
+            Description = "End only the freeze that printed this ID, and fail if it has ended.",
+            HelpName = "ID",
+        };
+        return Complete(
+            new("thaw", "Ends a freeze.")
+            {
+                Options = { id },
+                Examples = { new("cluster thaw /mnt/archive", "After the snapshots of both disks") },
+                Notes =
+                {
+                    "It succeeds only if the freeze has lasted until now. Otherwise discard the snapshots. Without "
+                    + "--id it ends any freeze, which may be another job's.",
+                },
+            },
+            parse => parse.GetValue(id) is { } text
+                ? new() { Kind = ChangeKind.ThawById, Subject = text }
+                : new() { Kind = ChangeKind.Thaw });
     }
 
     private static CliCommand CreateRevoke()
@@ -176,13 +194,14 @@ internal static class ClusterChangeCommands
         {
             var change = read(parse);
             change.IsDryRun = parse.GetValue(dry);
-            change.Subject = subject is null ? "" : parse.GetRequiredValue(subject);
-            string warning = change.Kind == ChangeKind.Thaw
+            change.Subject = subject is null ? change.Subject : parse.GetRequiredValue(subject);
+            bool isThaw = change.Kind is ChangeKind.Thaw or ChangeKind.ThawById;
+            string warning = isThaw
                 ? "warning: the volume may still be frozen. Check \"scoutfs status\"."
                 : InterruptWarning;
             await using var interrupted = cancellationToken.Register(() => console.Note(warning));
             string path = parse.GetRequiredValue(directory);
-            string mountPoint = change.Kind == ChangeKind.Thaw
+            string mountPoint = isThaw
                 ? await NodeSearch.FindMountPointAsync(path, cancellationToken)
                 : MountPointPath.Resolve(path);
             using var node = await StatusCommand.ConnectAsync(mountPoint, cancellationToken);

@@ -17,6 +17,9 @@ public abstract class ChangeCmdlet : VolumeCmdlet
             return;
         var reply = Call(
             "ChangeCluster", Volume, [("kind", "CHANGE_KIND_" + kind), ("isDryRun", !isWanted), .. fields]);
-        WriteObject(CommandWords.Translate(reply.Single()["answer"]["text"].Text));
+        WriteObject(ResultOf(CommandWords.Translate(reply.Single()["answer"]["text"].Text)));
     }
+
+    /// <summary>Returns the output for the message about the result.</summary>
+    private protected virtual object ResultOf(string message) => message;
 }

@@ -1,4 +1,5 @@
 using System.Management.Automation;
+using System.Text.RegularExpressions;
 using ScoutFs.PowerShell.Shared;
 
 namespace ScoutFs.PowerShell.Changes;
@@ -17,4 +18,13 @@ public sealed class SuspendVolumeCommand : ChangeCmdlet
 
     /// <inheritdoc/>
     protected override void Run() => Change("FREEZE", "Freeze", ("timeoutS", TimeoutSec));
+
+    /// <summary>Gives the message the property Id, if the freeze has one.</summary>
+    private protected override object ResultOf(string message)
+    {
+        var result = new PSObject(message);
+        if (Regex.Match(message, "^ID: (.+)$", RegexOptions.Multiline) is { Success: true } line)
+            result.Properties.Add(new PSNoteProperty("Id", line.Groups[1].Value));
+        return result;
+    }
 }

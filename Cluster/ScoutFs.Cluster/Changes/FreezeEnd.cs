@@ -15,4 +15,7 @@ internal enum FreezeEnd : ulong
 
     /// <summary>No caller was told that it had begun.</summary>
     Withdrawn = 3,
+
+    /// <summary>An administrator has run "thaw" with its ID, which says nothing about earlier freezes.</summary>
+    ThawedById = 4,
 }

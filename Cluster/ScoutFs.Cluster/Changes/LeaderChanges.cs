@@ -27,9 +27,15 @@ internal sealed class LeaderChanges(IRunningLeader host, NodeEnvironment? contex
     {
         if (request.IsForMount)
             return await ForwardAsync(request);
-        var (error, text) = await RunAloneAsync(() => ChangeAsync(request));
+        ulong freezeId = 0;
+        var (error, text) = await RunAloneAsync(async () =>
+        {
+            string result = await ChangeAsync(request);
+            freezeId = ActiveFreeze?.Id ?? 0;
+            return result;
+        });
         if (error == FsError.None)
-            return AdminMessage.Done(text);
+            return new(AdminKind.Done, freezeId, Text: text);
 
         // A freeze can last minutes.
         return AdminMessage.Refusal(text, isTransient: error == FsError.WouldBlock && ActiveFreeze is null);
@@ -101,6 +107,8 @@ internal sealed class LeaderChanges(IRunningLeader host, NodeEnvironment? contex
         var all = new Participants(host, time);
         if (request.Kind == AdminKind.Thaw)
             return await ThawAsync(all, request);
+        if (request.Kind == AdminKind.ThawById)
+            return await ThawByIdAsync(request);
         all.RequireAll();
         await SettleAsync(all);
         return request.Kind switch
@@ -124,6 +132,16 @@ internal sealed class LeaderChanges(IRunningLeader host, NodeEnvironment? contex
         throw Participants.Refusal("The volume is not frozen. A timeout, an unmount or a new leader thaws it.");
     }
 
+    private async Task<string> ThawByIdAsync(AdminMessage request)
+    {
+        var freeze = ActiveFreeze;
+        if (freeze?.Id == request.First)
+            return request.IsDry ? freeze.Notice : await freeze.ThawAsync(FreezeEnd.ThawedById);
+        throw Participants.Refusal(
+            $"Freeze {request.First:x16} has ended, or was not of this volume. "
+            + (freeze is null ? "The volume is not frozen." : "Another freeze is in progress, and continues."));
+    }
+
     // Completes an earlier change whose commit has failed, so that the checks see what is on the disk.
     private Task SettleAsync(Participants all) => ActiveFreeze is { } freeze
         ? throw new VolumeException(FsError.WouldBlock, $"{freeze.Notice} Try again then.")
@@ -136,7 +154,10 @@ internal sealed class LeaderChanges(IRunningLeader host, NodeEnvironment? contex
         _ = await all.AskAllAsync(new(AdminKind.HoldChanges) { IsDry = true });
         if (request.IsDry)
             return "All nodes can freeze the volume.";
-        _freeze = new VolumeFreeze(all, TimeSpan.FromSeconds((long)request.First), time);
+
+        // The clock, in units of 100 ns, keeps the IDs of different leaders and volumes apart.
+        ulong id = Math.Max((ulong)time.GetUtcNow().UtcTicks, (_freeze?.Id ?? 0) + 1);
+        _freeze = new VolumeFreeze(id, all, TimeSpan.FromSeconds((long)request.First), time);
         await _freeze.BeginAsync(host.Stopping);
         return _freeze.Notice;
     }

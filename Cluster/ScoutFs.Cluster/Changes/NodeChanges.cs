@@ -32,7 +32,7 @@ public sealed class NodeChanges
     private readonly Lock _mutex = new();
     private (ITimer Timer, ulong Term)? _freeze;
 
-    // A thaw names no freeze, so it must fail while it could be that of a freeze that has lapsed. Every mount counts
+    // A thaw without an ID must fail while it could be that of a freeze that has lapsed. Every mount counts
     // those, which outlasts the leader. The node that requested one also remembers it until it is asked for a thaw.
     private ulong _lapsedCount;
     private bool _isOwnFreeze;
@@ -69,6 +69,16 @@ public sealed class NodeChanges
             return request.First == node.Rid
                 ? await RespondAsync(request)
                 : await MixedRequests.AskAsync(node, request, isUnderLinux ? null : response, cancellationToken);
+        }
+
+        // A leader that lacks this kind only says that the volume is frozen, as it does for any other change.
+        if (request.Kind == AdminKind.ThawById && response is { IsDone: false, IsTransient: false }
+            && await _channel.AdministerAsync(new(AdminKind.Thaw) { IsDry = true }, cancellationToken)
+                is { IsDone: true, First: 0 })
+        {
+            return AdminMessage.Refusal(
+                "The leader runs an earlier release, whose freezes have no ID, and the volume stays frozen. Upgrade "
+                + "the leader, or thaw without an ID.");
         }
 
         return response == AdminMessage.Unknown

@@ -8,7 +8,7 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Cluster.Changes;
 
 /// <summary>One freeze, during which neither the mounts nor the leader change the volume.</summary>
-internal sealed class VolumeFreeze(Participants all, TimeSpan limit, TimeProvider time)
+internal sealed class VolumeFreeze(ulong id, Participants all, TimeSpan limit, TimeProvider time)
 {
     /// <summary>Why a thaw fails that has ended a freeze which may not be its caller's.</summary>
     public const string Ambiguous = "The volume is thawed, but an earlier freeze ended early and was never thawed, so "
@@ -17,6 +17,9 @@ internal sealed class VolumeFreeze(Participants all, TimeSpan limit, TimeProvide
 
     private readonly TaskCompletionSource _thawed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _frozenAt;
+
+    /// <summary>Distinguishes it from all other freezes; never 0.</summary>
+    public ulong Id => id;
 
     /// <summary>Completes when the leader commits again, and has told the mounts to continue.</summary>
     public Task Ended { get; private set; } = Task.CompletedTask;

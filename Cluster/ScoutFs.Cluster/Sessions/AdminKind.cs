@@ -23,10 +23,15 @@ public enum AdminKind
     MoveVoter = 5,
 
     /// <summary>To the leader: freeze for at most so many seconds.</summary>
+    /// <remarks>The first number of the response is the ID of the freeze; earlier releases send 0.</remarks>
     Freeze = 6,
 
     /// <summary>To the leader: thaw. The first number is a FreezeEnd.</summary>
+    /// <remarks>A dry run gets the same number as <see cref="Freeze"/>.</remarks>
     Thaw = 7,
+
+    /// <summary>To the leader: thaw only if the first number is the ID of the current freeze.</summary>
+    ThawById = 9,
 
     /// <summary>To a mount: report the bytes of both devices.</summary>
     MeasureDevices = 32,

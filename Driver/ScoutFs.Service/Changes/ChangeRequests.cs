@@ -46,14 +46,15 @@ internal sealed class ChangeRequests(IMountedNode node, IBlockDevice meta, Clust
                 ChangeKind.Freeze => await FreezeAsync(cancellationToken).WaitAsync(cancellationToken),
                 ChangeKind.Renew =>
                     string.Join('\n', await AskAllAsync(new(AdminKind.RenewCertificate), cancellationToken)),
-                _ => await AskAsync(ForLeader(), cancellationToken),
+                _ => (await AskAsync(ForLeader(), cancellationToken)).Text,
             };
         }
         catch (VolumeException exception)
         {
             throw new NodeException(exception.Message);
         }
-        catch (NodeException exception) when (change is { Kind: ChangeKind.Thaw, IsDryRun: false })
+        catch (NodeException exception)
+            when (change is { Kind: ChangeKind.Thaw or ChangeKind.ThawById, IsDryRun: false })
         {
             throw new NodeException($"{exception.Message} Do not rely on a snapshot from this freeze.");
         }
@@ -64,11 +65,11 @@ internal sealed class ChangeRequests(IMountedNode node, IBlockDevice meta, Clust
     /// </remarks>
     public async Task<string> FreezeAsync(CancellationToken cancellationToken)
     {
-        string notice = await AskUntilAnsweredAsync(ForLeader(), cancellationToken);
+        var frozen = await AskUntilAnsweredAsync(ForLeader(), cancellationToken);
         if (cancellationToken.IsCancellationRequested && !change.IsDryRun)
             await node.Changes.EndFreezeAsync(isWithdrawn: true);
         cancellationToken.ThrowIfCancellationRequested();
-        return notice;
+        return frozen.First == 0 ? frozen.Text : $"{frozen.Text}\nID: {frozen.First:x16}";
     }
 
     private static ulong EndpointOf(string text)
@@ -82,6 +83,13 @@ internal sealed class ChangeRequests(IMountedNode node, IBlockDevice meta, Clust
                 $"\"{text}\" is not an IPv4 address. Give one such as 10.0.0.4 or 10.0.0.4:5000.", ExitCodes.Usage);
     }
 
+    private static ulong FreezeIdOf(string text) =>
+        ulong.TryParse(text, NumberStyles.HexNumber, CultureInfo.InvariantCulture, out ulong id)
+            ? id
+            : throw new NodeException(
+                $"\"{text}\" is not the ID of a freeze, so nothing was thawed. Give the ID that the freeze printed. If "
+                + "it printed none, a node runs an earlier release: upgrade it, or thaw without an ID.");
+
     private AdminMessage ForLeader() => change.Kind switch
     {
         ChangeKind.Grow => new(AdminKind.Grow, change.MetaBytes, change.DataBytes),
@@ -90,17 +98,18 @@ internal sealed class ChangeRequests(IMountedNode node, IBlockDevice meta, Clust
         ChangeKind.MoveVoter => new(AdminKind.MoveVoter, EndpointOf(change.Subject), EndpointOf(change.NewAddress)),
         ChangeKind.Freeze => new(AdminKind.Freeze, change.HasTimeoutS ? change.TimeoutS : DefaultFreezeSeconds),
         ChangeKind.Thaw => new(AdminKind.Thaw),
+        ChangeKind.ThawById => new(AdminKind.ThawById, FreezeIdOf(change.Subject)),
         _ => throw new NodeException("This node does not know that change. Upgrade it.", ExitCodes.Usage),
     };
 
-    private Task<string> AskAsync(AdminMessage request, CancellationToken cancellationToken) =>
+    private Task<AdminMessage> AskAsync(AdminMessage request, CancellationToken cancellationToken) =>
         AskUntilAnsweredAsync(request, cancellationToken).WaitAsync(cancellationToken);
 
-    private async Task<string> AskUntilAnsweredAsync(AdminMessage request, CancellationToken cancellationToken)
+    private async Task<AdminMessage> AskUntilAnsweredAsync(AdminMessage request, CancellationToken cancellationToken)
     {
         var response = await node.Changes.RequestWithRetriesAsync(
             request with { IsDry = change.IsDryRun }, cancellationToken);
-        return response.IsDone ? response.Text : throw new NodeException(response.Text);
+        return response.IsDone ? response : throw new NodeException(response.Text);
     }
 
     // The response for a kernel-module node has no text.

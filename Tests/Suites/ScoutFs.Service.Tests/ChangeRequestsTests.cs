@@ -16,6 +16,25 @@ internal sealed class ChangeRequestsTests
 {
     [Test]
     [CancelAfter(60_000)]
+    public async Task ThawById_WithAnyIdButThePrintedOne_LeavesTheVolumeFrozen(CancellationToken end)
+    {
+        var (meta, data) = await TestNode.FormatAsync();
+        await using var node = (await StandaloneNode.StartAsync(
+            meta, data, new() { Settle = TimeSpan.Zero }, TimeProvider.System, new Prng(1), end)).Node!;
+        string text = await new ChangeRequests(node, meta, new() { Kind = ChangeKind.Freeze }).RunAsync(end);
+        Assert.That(text, Does.Match("\nID: [0-9a-f]{16}$"));
+
+        foreach (string wrong in (string[])["", "x", "0", "1"])
+            await Assert.ThatAsync(() => ThawAsync(wrong), Throws.Exception.With.Message.Contains("Do not rely on"));
+        Assert.That(node.Mount.IsFrozen);
+        Assert.That(await ThawAsync(text[^16..]), Does.Contain("is thawed"));
+
+        Task<string> ThawAsync(string id) =>
+            new ChangeRequests(node, meta, new() { Kind = ChangeKind.ThawById, Subject = id }).RunAsync(end);
+    }
+
+    [Test]
+    [CancelAfter(60_000)]
     public async Task Freeze_WhoseCallerHasGivenUp_IsThawed(CancellationToken end)
     {
         var (meta, data) = await TestNode.FormatAsync();

@@ -5,7 +5,7 @@
 set -euo pipefail
 umask 022
 export LAB=$1 SOURCES=$2 SCOUTFSD=$4
-scoutfs=$3 token= mount_id=
+scoutfs=$3 token= mount_id= freeze_id=
 PATH=$SOURCES/Tests/Labs/ScoutFs.Soak/Guides/Fakes:${3%/*}:${4%/*}:${5%/*}:$PATH
 truncate -s 64G "$LAB/meta.img" "$LAB/data.img"
 ip link add switch up type bridge
@@ -118,6 +118,7 @@ read_token() { token=$(on node1 'cat /etc/scoutfs/certs/*/join-token'); }
 # enter POSITION STATUS HOST COMMAND: a command of the manual, which must exit with STATUS.
 enter() {
   local command=${4//TOKEN/$token} status=0
+  command=${command//FREEZE_ID/$freeze_id}
   echo "--- $1 at $SECONDS s"
   echo "$3# $4"
   on "$3" "${command//MOUNT_ID/$mount_id}" >"$LAB/output" 2>&1 || status=$?

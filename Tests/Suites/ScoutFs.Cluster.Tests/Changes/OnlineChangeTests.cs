@@ -188,6 +188,47 @@ internal sealed class OnlineChangeTests
         });
 
     [Test]
+    public void ThawById_OfAFreezeThatHasEnded_FailsAndLeavesTheNextOne(
+        [Values("timeout", "move", "kill", "unmount", "thaw")] string end) =>
+        Run(async (_, leader, follower) =>
+        {
+            ulong first = (await follower.ChangeAsync(AdminKind.Freeze, end == "timeout" ? 5U : 180U)).First;
+            if (end == "move")
+                Assert.That((await leader.Node.HandOverAsync(null, None)).Item1, Is.Not.Null);
+            else if (end == "kill")
+                leader.Kill();
+            else if (end == "unmount")
+                await leader.Node.Changes.EndFreezeAsync();
+            else if (end == "thaw")
+                Assert.That((await leader.ChangeAsync(AdminKind.Thaw)).IsDone);
+            Assert.That(await follower.CreateAsync("in the gap"), Is.Not.Zero);
+            var changes = follower.Node.Changes;
+            ulong second = (await changes.RequestWithRetriesAsync(new(AdminKind.Freeze, 180), None)).First;
+
+            var late = await follower.ChangeAsync(AdminKind.ThawById, first);
+
+            Assert.That(late.Text, Does.Contain("Another freeze is in progress"));
+            Assert.That(!late.IsDone && follower.Node.Mount.IsFrozen);
+            Assert.That((await follower.ChangeAsync(AdminKind.ThawById, second)).IsDone);
+            Assert.That((await follower.ChangeAsync(AdminKind.ThawById, second)).IsDone, Is.False);
+
+            // The first job could still run a thaw without an ID.
+            Assert.That((await FreezeAndThawAsync(follower, follower)).IsDone, Is.EqualTo(end == "thaw"));
+        });
+
+    [Test]
+    public void ThawById_AfterAFollowerWasKilled_Fails() => Run(static async (_, leader, follower) =>
+    {
+        ulong id = (await leader.ChangeAsync(AdminKind.Freeze, 180)).First;
+        follower.Kill();
+
+        var reply = await leader.Node.Changes.RequestWithRetriesAsync(new(AdminKind.ThawById, id), None);
+
+        Assert.That(!reply.IsDone && reply.Text.Contains("did not confirm", StringComparison.Ordinal), reply.Text);
+        Assert.That(await leader.CreateAsync("after"), Is.Not.Zero);
+    });
+
+    [Test]
     public void Mount_DuringAFreeze_SaysWhyItWaits() => Run(static async (cluster, leader, _) =>
     {
         string reason = "";

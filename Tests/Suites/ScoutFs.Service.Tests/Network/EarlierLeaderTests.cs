@@ -104,6 +104,9 @@ internal sealed class EarlierLeaderTests
             Assert.That(await nodes[0].Node.Fs.ResizeAsync(0, 0, GrpcCluster.Token), Is.EqualTo(FsError.None));
         }
 
+        var thaw = await nodes[0].Node.Changes.RequestAsync(new(AdminKind.ThawById, 1), GrpcCluster.Token);
+        Assert.That(thaw.IsDone, Is.False);
+        Assert.That(thaw.Text, Does.Contain("an earlier release"));
         await cluster.UnmountAsync();
     }
 

@@ -62,6 +62,7 @@ on node4 "echo unsynced >/mnt/archive/last"
 cat "$LAB"/node[12]/cwd/acknowledged >"$LAB/before"
 touch "$LAB/freeze"
 manual how-to/take-a-snapshot "Freeze and thaw" 1
+freeze_id=$(sed -n 's/^ID: //p' "$LAB/output")
 cp --sparse=always "$LAB/data.img" "$LAB/sde"
 sleep 6
 cp --sparse=always "$LAB/meta.img" "$LAB/sdd"
