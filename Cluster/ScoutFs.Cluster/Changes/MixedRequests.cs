@@ -37,8 +37,9 @@ internal static class MixedRequests
         bool isLinux = hasSlot
             ? QuorumSnapshot.HasLinux(block)
             : await node.Admission.MayTalkAsync(request.First, address, cancellationToken);
+        string text = request.Kind == AdminKind.ReloadSettings ? request.Text : "";
         if (isLinux)
-            return AdminMessage.Done(request.Kind == AdminKind.ReloadSettings ? request.Text : "");
+            return hasSlot || refusal is not null ? AdminMessage.Done(text) : AdminMessage.Skipped(text);
         if (refusal is not null)
             return refusal;
         if (!hasSlot)

@@ -29,6 +29,10 @@ public sealed record AdminMessage(AdminKind Kind, ulong First = 0, ulong Second 
     /// <summary>Whether this is a refusal because the mount that was asked cannot take part in any change.</summary>
     public bool IsUnsupported => Kind == AdminKind.Refused && Second != 0;
 
+    /// <summary>Whether this response to a request that <see cref="IsForMount"/> stands in for a mount that was only
+    /// presumed to run the kernel module, and so was not asked.</summary>
+    public bool IsSkipped => IsDone && Second != 0;
+
     /// <summary>Whether this is a request to the mount whose rid is the first number.</summary>
     public bool IsForMount => Kind >= AdminKind.ReloadSettings;
 
@@ -37,6 +41,9 @@ public sealed record AdminMessage(AdminKind Kind, ulong First = 0, ulong Second 
 
     /// <summary>Creates the response to a request that has succeeded.</summary>
     public static AdminMessage Done(string text = "") => new(AdminKind.Done, Text: text);
+
+    /// <summary>Creates a response that <see cref="IsSkipped"/>.</summary>
+    public static AdminMessage Skipped(string text) => new(AdminKind.Done, Second: 1, Text: text);
 
     /// <summary>Creates the response to any other request.</summary>
     public static AdminMessage Refusal(string text, bool isTransient = false) =>

@@ -59,17 +59,18 @@ internal static class IdMapSetting
         }
     }
 
-    // Returns a warning, or an empty string.
-    private static async Task<string> PublishAsync(ClusterNode member, CancellationToken cancellationToken)
+    /// <summary>Has all nodes apply the stored mapping. Returns a warning, or an empty string.</summary>
+    internal static async Task<string> PublishAsync(ClusterNode member, CancellationToken cancellationToken)
     {
         var responses = await SettingChanges.RequestReloadAsync(member, SettingNames.IdMap, cancellationToken);
         if (Array.Find(responses, static one => !one.Response.IsDone).Response is { } refusal)
             throw new NodeException(refusal.Text);
         string earlier = string.Join(
-            ", ", responses.Where(static one => one.Response.Text.Length == 0).Select(static one => one.Address));
-        return earlier.Length == 0
+            ", ", responses.Where(static one => one.Response.Text.Length == 0).Select(static one => one.Mount.Address));
+        string warning = earlier.Length == 0
             ? ""
             : $"A release before 1.3.0 runs at {earlier}. On Windows it keeps its mapping until it mounts again, and "
                 + "cannot mount with the source sssd or rid. Upgrade it.";
+        return $"{warning} {SettingChanges.DescribeSkipped(responses)}".Trim();
     }
 }

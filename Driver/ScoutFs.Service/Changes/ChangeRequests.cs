@@ -28,6 +28,8 @@ internal sealed class ChangeRequests(IMountedNode node, IBlockDevice meta, Clust
 {
     private const uint DefaultFreezeSeconds = 60;
 
+    private string? _skipped;
+
     private ClusterNode Member => node as ClusterNode
         ?? throw new NodeException("The volume is mounted without -o cluster, so it has no certificates or fencing.");
 
@@ -37,7 +39,7 @@ internal sealed class ChangeRequests(IMountedNode node, IBlockDevice meta, Clust
     {
         try
         {
-            return change.Kind switch
+            string result = change.Kind switch
             {
                 ChangeKind.SetFence => await SetFenceAsync(cancellationToken),
                 ChangeKind.SetOptions => await SetOptionsAsync(cancellationToken),
@@ -48,6 +50,7 @@ internal sealed class ChangeRequests(IMountedNode node, IBlockDevice meta, Clust
                     string.Join('\n', await AskAllAsync(new(AdminKind.RenewCertificate), cancellationToken)),
                 _ => (await AskAsync(ForLeader(), cancellationToken)).Text,
             };
+            return _skipped is null ? result : $"{result}\n{_skipped}";
         }
         catch (VolumeException exception)
         {
@@ -113,11 +116,14 @@ internal sealed class ChangeRequests(IMountedNode node, IBlockDevice meta, Clust
     }
 
     // The response for a kernel-module node has no text.
-    private async Task<string[]> AskAllAsync(AdminMessage request, CancellationToken cancellationToken) =>
-        Array.FindAll(
-            await Task.WhenAll((await ClusterView.ListSessionsAsync(Member, cancellationToken)).Sessions
-                .Select(session => AskAsync(request with { First = session.Rid }, cancellationToken))),
-            static text => text.Length > 0);
+    private async Task<string[]> AskAllAsync(AdminMessage request, CancellationToken cancellationToken)
+    {
+        var mounts = (await ClusterView.ListSessionsAsync(Member, cancellationToken)).Sessions;
+        var responses = await Task.WhenAll(
+            mounts.Select(mount => AskAsync(request with { First = mount.Rid }, cancellationToken)));
+        _skipped = SettingChanges.DescribeSkipped(mounts.Zip(responses));
+        return [.. responses.Select(static response => response.Text).Where(static text => text.Length > 0)];
+    }
 
     private async Task<string> SetFenceAsync(CancellationToken cancellationToken)
     {
@@ -221,6 +227,6 @@ internal sealed class ChangeRequests(IMountedNode node, IBlockDevice meta, Clust
             throw new NodeException("The volume is frozen. Try again after \"scoutfs cluster thaw\".");
         await SettingChanges.ApplyAsync(node.Fs, stored => decide(new SecuritySettings(stored)), cancellationToken);
         if (node is ClusterNode member)
-            await SettingChanges.PublishAsync(member, cancellationToken);
+            _skipped = await SettingChanges.PublishAsync(member, cancellationToken);
     }
 }

@@ -65,8 +65,7 @@ internal sealed class LinuxNodesSetting(FileSystem? fs, ClusterNode? member, Tim
         }
         while (!isQuery && !removed.IsSubsetOf(unmounted));
 
-        string? failure = isQuery ? null : await PublishAsync(cancellationToken);
-        string? unconfirmed = null;
+        var (failure, unconfirmed) = isQuery ? default : await PublishAsync(cancellationToken);
         if (failure is not null && member is { IsLedByLinux: true })
         {
             // Such a leader forwards no requests, so no repetition could get the confirmations.
@@ -122,17 +121,15 @@ internal sealed class LinuxNodesSetting(FileSystem? fs, ClusterNode? member, Tim
                 + "it is allowed. Unmount the volume there, or disconnect the host so that it is fenced now.";
     }
 
-    private async Task<string?> PublishAsync(CancellationToken cancellationToken)
+    private async Task<(string? Failure, string? Warning)> PublishAsync(CancellationToken cancellationToken)
     {
         try
         {
-            if (member is not null)
-                await SettingChanges.PublishAsync(member, cancellationToken);
-            return null;
+            return (null, member is null ? null : await SettingChanges.PublishAsync(member, cancellationToken));
         }
         catch (NodeException exception)
         {
-            return exception.Message;
+            return (exception.Message, null);
         }
     }
 }

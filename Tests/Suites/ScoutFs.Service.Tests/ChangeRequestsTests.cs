@@ -6,7 +6,9 @@ using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Hosting;
+using ScoutFs.Service.Admin;
 using ScoutFs.Service.Changes;
+using ScoutFs.Service.Tests.Network;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Primitives;
 
@@ -31,6 +33,31 @@ internal sealed class ChangeRequestsTests
 
         Task<string> ThawAsync(string id) =>
             new ChangeRequests(node, meta, new() { Kind = ChangeKind.ThawById, Subject = id }).RunAsync(end);
+    }
+
+    [Test]
+    [CancelAfter(120_000)]
+    public async Task Change_ThatSkipsAMount_NamesIt(CancellationToken end)
+    {
+        await using var cluster = await GrpcCluster.CreateAsync(slots: 1);
+        var (node, other) = ((await cluster.MountAsync(0)).Node, (await cluster.MountAsync(null)).Node);
+        node.Changes.Forwarded = static request => Task.FromResult(AdminMessage.Done(request.Text));
+        other.Changes.Forwarded = static request => Task.FromResult(AdminMessage.Skipped(request.Text));
+        var linuxNodes = new LinuxNodesSetting(node.Fs, node, TimeProvider.System);
+
+        string[] results =
+        [
+            await RunAsync(new() { Kind = ChangeKind.Renew }),
+            await RunAsync(new() { Kind = ChangeKind.Revoke, Subject = "node4" }),
+            await RunAsync(new() { Kind = ChangeKind.RestoreSettings }),
+            await IdMapSetting.PublishAsync(node, end),
+            string.Concat((await linuxNodes.ChangeAsync(new() { Allow = { "10.0.0.4" } }, end)).Item2),
+        ];
+
+        await cluster.UnmountAsync();
+        Assert.That(results, Has.All.Match($@"Not asked: [\d.]+ \(mount {other.Rid:x16}\)\."));
+
+        Task<string> RunAsync(ClusterChange change) => new ChangeRequests(node, cluster.Meta, change).RunAsync(end);
     }
 
     [Test]

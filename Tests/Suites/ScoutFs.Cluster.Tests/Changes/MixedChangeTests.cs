@@ -153,6 +153,15 @@ internal sealed class MixedChangeTests
             Assert.That(await AskAsync(other, linux), Is.EqualTo(AdminMessage.Done()));
             Assert.That((await AskAsync(other, other)).IsDone);
             Assert.That((await AskAsync(voters[0], other)).IsDone, Is.EqualTo(!linuxLeads));
+
+            // A node without a slot can then be of either kind.
+            var members = await other.Node.ListMembersAsync(None);
+            uint address = members!.Single(one => one.Rid == other.Node.Rid).Address.Addr;
+            await voters[0].AllowLinuxAsync($"10.0.0.3,{QuorumSlot.TextOf(address)}");
+            await Task.Delay(TimeSpan.FromSeconds(30), cluster.Time);
+            Assert.That(
+                await AskAsync(voters[0], other),
+                Is.EqualTo(linuxLeads ? AdminMessage.Skipped("") : AdminMessage.Done(other.Meta.Name)));
             Assert.That(cluster.Network.Violation, Is.Null);
             await cluster.UnmountAsync();
         });
