@@ -549,13 +549,13 @@ internal sealed class SpaceReleaser(
             contents.Store.Set.Journal.Note(JournalEvent.Release, release.Inode.Ino, release.FreedBlocks * BlockBytes);
         }
 
-        var recalled = await RecallKeptAsync(releases.Keys, cancellationToken);
+        var recalled = await RecallKeptAsync([.. releases.Keys], cancellationToken);
         recalled.ForEach(ino => blocks -= releases[ino].FreedBlocks);
         return (examined, releases.Count - recalled.Count, blocks);
     }
 
     // A pin does not make a release fail. One that was set after the last check has found the file online.
-    private async Task<List<ulong>> RecallKeptAsync(IReadOnlyCollection<ulong> released, CancellationToken end)
+    private async Task<List<ulong>> RecallKeptAsync(List<ulong> released, CancellationToken end)
     {
         var files = released.Count == 0 ? [] : await volume.DescribeEachAsync(released, null, end);
         var recalled = new List<ulong>();

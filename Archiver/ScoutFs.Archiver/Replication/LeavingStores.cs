@@ -127,7 +127,7 @@ internal sealed class LeavingStores(
         var successors = former.SelectMany(store => store.Label!.Stores.Split(' ').Where(name => members is []
             || (name == store.Settings.Name && members.TrueForAll(one => (one.LabeledName ?? name) != name)))).ToList();
         var open = successors.Except(abandoned).ToList();
-        await foreach (var store in ListCurrent(open.Contains).WithCancellation(end))
+        await foreach (var store in ListCurrentAsync(open.Contains).WithCancellation(end))
             _ = open.RemoveAll(name => name == store.Label.Name);
         if (open is [])
             return successors;
@@ -136,13 +136,13 @@ internal sealed class LeavingStores(
         string loss = $" If the current stores are lost, add --abandon {string.Join(" --abandon ", open)}.";
         if (leaving.Find(store => open.Contains(store.Label.Name)) is { } next)
             cause = $"so has {next.Name}, which replaced it. This host does not know where the archive is now";
-        else if (await ListCurrent(name => !successors.Contains(name)).FirstOrDefaultAsync(end) is { } last)
+        else if (await ListCurrentAsync(name => !successors.Contains(name)).FirstOrDefaultAsync(end) is { } last)
             (cause, loss) = ($"the stores have changed again since: this host last used {last.Name}", "");
         throw new NodeException(NameText.Escape(
             $"{former[0].Store.Name} has left the archive, and {cause}. Nothing was changed. Use the current "
             + $"configuration; to take the store back, add it there under a new name.{loss}"));
 
-        IAsyncEnumerable<ArchiveStore> ListCurrent(Func<string, bool> isWanted) => leaving.ToAsyncEnumerable()
+        IAsyncEnumerable<ArchiveStore> ListCurrentAsync(Func<string, bool> isWanted) => leaving.ToAsyncEnumerable()
             .Where(store => isWanted(store.Label.Name))
             .Where(async (store, token) => await Attempt.OnStoreAsync(() => store.RequireMemberAsync(token)) is null);
     }
