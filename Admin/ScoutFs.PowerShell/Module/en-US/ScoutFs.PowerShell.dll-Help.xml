@@ -8820,6 +8820,10 @@
     <command:syntax>
       <command:syntaxItem>
         <maml:name>Resume-ScoutFsVolume</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Id</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
         <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
           <maml:name>Volume</maml:name>
           <command:parameterValue required="true">String</command:parameterValue>
@@ -8838,6 +8842,13 @@
         <maml:description>
           <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
         </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Id</maml:name>
+        <maml:description>
+          <maml:para>End only the freeze with this ID, which is the property Id of the result of Suspend-ScoutFsVolume, and fail if it has ended.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
