@@ -1,5 +1,6 @@
 using System;
 using System.CommandLine;
+using System.ComponentModel;
 using System.Diagnostics;
 using System.IO;
 using System.Linq;
@@ -171,6 +172,11 @@ internal static class SetupCommand
         {
             process?.Dispose();
             return null;
+        }
+        catch (Win32Exception)
+        {
+            // Without SeDebugPrivilege the service can still be stopped, although the wait for its process then fails.
+            return process;
         }
     }
 

@@ -234,7 +234,12 @@ internal sealed class VolumeEpoch
         _markedCount = recordedCount;
 
         // If the credentials may not delete, these accumulate, and each attempt costs a request.
-        foreach (string name in names.Where(name => (SeqOf(name) ?? ArchiveKeys.NextSeqOf(name)) < mark.Seq))
+        var older = from name in names
+                    let seq = SeqOf(name) ?? ArchiveKeys.NextSeqOf(name)
+                    where seq < mark.Seq
+                    orderby seq
+                    select name;
+        foreach (string name in older)
         {
             if (!await _store.DiscardAsync(ArchiveKeys.Reached(Number) + name, cancellationToken))
                 break;

@@ -74,7 +74,7 @@ internal sealed class RestoreGuard(
         // The cleaners go by the clock log, which may have been ahead of this host for days.
         var log = await Attempt.OrDefaultAsync(
             () => ClockLog.ReadAsync(store, source, cancellationToken), exception => exception is StoreException);
-        long now = Math.Max(time.GetUtcNow().ToUnixTimeSeconds(), log?.Entries is [.., var last] ? last.Time : 0);
+        long now = Math.Max(time.GetUtcNow().ToUnixTimeSeconds(), log?.FindSeenTime() ?? 0);
         await (lease with { Until = now + (long)Duration.TotalSeconds }).WriteAsync(store, cancellationToken);
     }
 }

@@ -304,12 +304,10 @@ internal sealed class PageCacheCoherence(
             if (!await Sizes.TrySettleForReadAsync(file, offset, read == 0 ? 0 : offset + (ulong)read))
                 return (FsError.Stale, 0);
             file.OnLeased(mode);
-            if (file.CachedReaderCount > 0 && read < target.Length
-                && await CheckLastPageAsync(file, request.Header.Pid) is not FsError.None and var refusal)
-            {
-                return (refusal, 0);
-            }
-
+            if (file.CachedReaderCount > 0 && read < target.Length)
+                error = await CheckLastPageAsync(file, request.Header.Pid, target.Length);
+            if (error != FsError.None)
+                return (error, 0);
             var pages = OpenFileState.PagesOf(offset, (ulong)target.Length);
             file.Buffered?.OnSupplied(pages);
             if (mode == LockMode.Write)
@@ -330,14 +328,16 @@ internal sealed class PageCacheCoherence(
 
     // If a writer waits for the page, it may raise the size before read(2) looks at it. A page fault sees zeros past
     // EOF anyway, and a failure would raise SIGBUS.
-    private async ValueTask<FsError> CheckLastPageAsync(OpenFileState file, uint reader)
+    private async ValueTask<FsError> CheckLastPageAsync(OpenFileState file, uint reader, int bytes)
     {
         var error = await Sizes.LowerAsync(file);
         if (error != FsError.FileInUse)
             return error;
-        return !_calls.TryRead(reader, MayBePageFault, out bool isFault) ? FsError.Stale
-            : isFault ? FsError.None
-            : error;
+        if (_calls.TryRead(reader, MayBePageFault, out bool isFault))
+            return isFault ? FsError.None : error;
+
+        // The thread is running. It is about to wait, unless this is readahead.
+        return bytes > Environment.SystemPageSize ? error : FsError.Stale;
 
         static bool MayBePageFault(ReadOnlySpan<byte> line, Architecture cpu) =>
             line.IsEmpty || SystemCalls.IsPageFault(line, cpu);

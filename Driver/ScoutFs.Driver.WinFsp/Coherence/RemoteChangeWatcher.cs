@@ -326,7 +326,8 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
         if (!InodeAccess.IsDirectory(item))
             return _known[ino] = new Known(item.Version, null, item.NextReaddirPos);
         bool mayBeLarge = MayListLarge(ino);
-        var names = await ListAsync(ino, item.NextReaddirPos, mayBeLarge ? MaxOpenNames : MaxNames);
+        var names = (mayBeLarge ? await TryListNewestAsync(ino, item) : null)
+            ?? await ListAsync(ino, [], 0, item.NextReaddirPos, mayBeLarge ? MaxOpenNames : MaxNames);
         lock (_mutex)
         {
             var state = CollectionsMarshal.GetValueRefOrAddDefault(_directories, ino, out _)
@@ -497,30 +498,43 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
         return below;
     }
 
-    // Keyed by position; null if there are too many entries. Those from endPos on are left to the next poll.
-    private async ValueTask<Dictionary<ulong, Child>?> ListAsync(ulong directory, ulong endPos, int maxCount)
+    // Each call of a listing can take the lock from a writer. So in a large directory only the newest entries are read
+    // again, if the directory's size, which is the sum of its names' lengths, shows that no other is gone.
+    private async ValueTask<Dictionary<ulong, Child>?> TryListNewestAsync(ulong directory, InodeItem item)
+    {
+        if (_known.GetValueOrDefault(directory)?.Names is not { Count: > MaxNames } before)
+            return null;
+        ulong firstPos = before.Keys.Order().ElementAt(before.Count - (MaxNames / 2));
+        var older = before.Where(entry => entry.Key < firstPos).ToDictionary();
+        var names = await ListAsync(directory, older, firstPos, item.NextReaddirPos, MaxOpenNames);
+        long? bytes = names?.Values.Sum(static child => (long)child.NameBytes);
+        return names?.Count > MaxNames && bytes == (long)item.Size.Value ? names : null;
+    }
+
+    // Adds the entries from firstPos on, by position; null if there are too many. Those from endPos on are left to the
+    // next poll.
+    private async ValueTask<Dictionary<ulong, Child>?> ListAsync(
+        ulong directory, Dictionary<ulong, Child> names, ulong firstPos, ulong endPos, int maxCount)
     {
         List<ListedEntry> entries = [], batch = [];
-        for (ulong pos = 0; pos < endPos;)
+        for (ulong pos = firstPos; pos < endPos;)
         {
             // A listing that reaches its limit does not know whether it is complete.
             var (error, isEnd) = await _fs.ListAsync(directory, pos, batch, MaxNames + 1, _end.Token);
             entries.AddRange(batch.TakeWhile(entry => entry.Pos < endPos));
-            if (error != FsError.None || entries.Count > maxCount)
+            if (error != FsError.None || names.Count + entries.Count > maxCount)
                 return null;
             pos = isEnd ? endPos : batch[^1].Pos + 1;
         }
 
-        var names = new Dictionary<ulong, Child>(entries.Count);
+        bool hasVersions = names.Count + entries.Count <= MaxNames;
         foreach (var entry in entries)
         {
             // An entry that was removed after the listing is reported by the next poll.
-            var (error, item) = entries.Count <= MaxNames
-                ? await _fs.GetAttributesAsync(entry.Ino, _end.Token)
-                : default;
+            var (error, item) = hasVersions ? await _fs.GetAttributesAsync(entry.Ino, _end.Token) : default;
             ulong version = error == FsError.None ? item.Version.Value : 0;
             names[entry.Pos] = new Child(
-                entry.Ino, _map.Decode(entry.Name), entry.Type == DirentType.Directory, version);
+                entry.Ino, _map.Decode(entry.Name), entry.Type == DirentType.Directory, version, entry.Name.Length);
         }
 
         return names;
@@ -547,7 +561,7 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
         }
     }
 
-    private readonly record struct Child(ulong Ino, string Name, bool IsDirectory, ulong Version)
+    private readonly record struct Child(ulong Ino, string Name, bool IsDirectory, ulong Version, int NameBytes = 0)
     {
         // A rename can put another inode, or another spelling, at the same position.
         public bool IsSameEntry(Child other) => Ino == other.Ino && Name == other.Name;

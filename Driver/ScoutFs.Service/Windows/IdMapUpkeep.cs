@@ -41,6 +41,7 @@ internal sealed class IdMapUpkeep(
 
     private (StoredSettings Stored, IdSettings Settings)? _parsed;
     private (IdSettings Settings, DirectoryIds Directory)? _applied;
+    private long? _unrecordedAt;
 
     // Null while the volume does not use the directory.
     private volatile DirectoryRead? _read;
@@ -105,16 +106,18 @@ internal sealed class IdMapUpkeep(
         }
     }
 
-    // Not part of the mount, which must succeed on a full volume. After an error, the next poll tries again.
+    // Not part of the mount, which must succeed on a full volume. A failed attempt has taken the root's write
+    // lock from all nodes, so it is repeated only rarely.
     private async Task RecordDomainAsync(CancellationToken cancellationToken)
     {
-        if (ids.DomainSid is not { } domain)
+        if (ids.DomainSid is not { } domain || (_unrecordedAt is { } at && time.GetElapsedTime(at) < DirectoryInterval))
             return;
-        _ = await fs.Settings.ChangeAsync(
+        var error = await fs.Settings.ChangeAsync(
             stored => IdSettings.Read(stored).MustRecord(domain)
                 ? [new(SettingNames.IdDomain, Encoding.ASCII.GetBytes(domain))]
                 : [],
             cancellationToken);
+        _unrecordedAt = error == FsError.None ? null : time.GetTimestamp();
     }
 
     private async Task ApplyAsync(CancellationToken cancellationToken)

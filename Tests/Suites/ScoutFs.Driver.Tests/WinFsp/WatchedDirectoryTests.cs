@@ -79,6 +79,21 @@ internal sealed class WatchedDirectoryTests : WinFspFixture
         Assert.That(await _events.Reader.ReadAsync(cancellationToken), Is.EqualTo(@"removed \d\last"));
     }
 
+    // Only the newest entries are listed at each poll.
+    [Test]
+    public async Task Entry_OldestOfALargeDirectory_IsReportedWhenReplacedAsync(CancellationToken cancellationToken)
+    {
+        _ = await CreateAsync("first", _directory);
+        await FillAsync(_directory, 1500);
+        await WatchAsync("last", () => CreateAsync("last", _directory), cancellationToken);
+        await UnlinkAsync("first", _directory);
+        _ = await CreateAsync("other", _directory);
+        await Watcher.InvalidateAsync([_directory]);
+        string[] events =
+            [await _events.Reader.ReadAsync(cancellationToken), await _events.Reader.ReadAsync(cancellationToken)];
+        Assert.That(events, Is.EquivalentTo(new[] { @"removed \d\first", @"added \d\other" }));
+    }
+
     [Test]
     public async Task Entry_RemovedFromALargeSubdirectoryThatIsThenOpened_IsReportedAsync(
         CancellationToken cancellationToken)
