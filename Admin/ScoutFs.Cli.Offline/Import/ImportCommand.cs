@@ -36,7 +36,7 @@ internal static class ImportCommand
                 + "(including ACLs), symbolic and hard links, FIFOs, sockets and device nodes. Attributes that are "
                 + "unreadable or unsupported are counted in a note. On Windows, owner, mode, extended attributes, "
                 + "holes and hard links are not preserved, and new files are owned by root. On Windows only, existing "
-                + "directories and files, even replaced ones, keep their owner, mode and ACLs.",
+                + "paths keep their owner, mode and ACLs, even if a file of the same type replaces them.",
                 "If the volume has a file with the same name, size and mtime, its data is not copied again. Its mode, "
                 + "owner and extended attributes are updated, but no scoutfs.* attribute is removed. Other files of "
                 + "the same name are replaced once the new copy is complete, which needs space for both. Nothing else "
