@@ -15,6 +15,11 @@ internal static partial class PowerShellHost
     // With -File, a script whose cmdlet or last program has failed exits with status 0, which would count as a fence.
     private const string Run = $"& $env:{ScriptVariable}; exit $LASTEXITCODE";
 
+    // Only for a script that has "return $false". Another may end with that output by accident, as of Test-Connection.
+    private const string RunWithResult = $"& $env:{ScriptVariable} | ForEach-Object {{ $last = $_; $_ }}; "
+        + "if ($last -is [bool] -and -not $last -and -not $LASTEXITCODE) { throw 'The script has returned $false.' }; "
+        + "exit $LASTEXITCODE";
+
     // Parses the script and applies the execution policy. Constrained language mode forbids these calls.
     private const string Load = "if ($ExecutionContext.SessionState.LanguageMode -eq 'FullLanguage') { "
         + $"$script = $ExecutionContext.InvokeCommand.GetCommand($env:{ScriptVariable}, 'ExternalScript'); "
@@ -37,8 +42,10 @@ internal static partial class PowerShellHost
     /// <summary>Returns how to run a script, or only to load it.</summary>
     public static ProcessStartInfo StartOf(string script, bool isOnlyLoaded)
     {
+        string command = isOnlyLoaded ? Load : ReturnsFalse().IsMatch(ReadText(script)) ? RunWithResult : Run;
+
         // With the module path of PowerShell 7, Windows PowerShell would fail to load its own modules.
-        var start = StartOf(Find(script) ?? "pwsh", script, isOnlyLoaded);
+        var start = StartOf(Find(script) ?? "pwsh", script, command);
         _ = start.Environment.Remove("PSModulePath");
         return start;
     }
@@ -46,12 +53,12 @@ internal static partial class PowerShellHost
     /// <summary>Whether a script's #Requires statement excludes Windows PowerShell.</summary>
     public static bool NeedsPwsh(string text) => RequiresCore().IsMatch(text);
 
-    private static ProcessStartInfo StartOf(string host, string script, bool isOnlyLoaded) => new(host)
+    private static ProcessStartInfo StartOf(string host, string script, string command) => new(host)
     {
         ArgumentList =
         {
             "-NoLogo", "-NoProfile", "-NonInteractive", "-ExecutionPolicy", "Bypass", "-Command",
-            $"$ErrorActionPreference = 'Stop'; try {{ {(isOnlyLoaded ? Load : Run)} }} catch {{ {Fail} }}",
+            $"$ErrorActionPreference = 'Stop'; try {{ {command} }} catch {{ {Fail} }}",
         },
         Environment = { [ScriptVariable] = script, ["POWERSHELL_TELEMETRY_OPTOUT"] = "1" },
     };
@@ -82,4 +89,7 @@ internal static partial class PowerShellHost
         @"^\s*#requires\b.*-(Version\s+([6-9]|\d\d)|PSEdition\s+Core)",
         RegexOptions.IgnoreCase | RegexOptions.Multiline)]
     private static partial Regex RequiresCore();
+
+    [GeneratedRegex(@"\breturn\s*\(?\s*\$false\b", RegexOptions.IgnoreCase)]
+    private static partial Regex ReturnsFalse();
 }

@@ -50,6 +50,7 @@ internal sealed class PowerShellFenceTests
     // "pwsh -File" exits with status 0 after the first two.
     [TestCase("Write-Error 'no such VM'; 'done'", "status 1: no such VM")]
     [TestCase("sh -c 'exit 4'", "status 4.")]
+    [TestCase("sh -c 'exit 0'; return $false", "status 1: The script has returned $false.")]
     [TestCase("'refused'; exit 3", "status 3: refused")]
     public async Task Fence_ScriptFails_HasNotFenced(string script, string expected) =>
         Assert.That(await Create(script).FenceAsync(Request, CancellationToken.None), Does.EndWith(expected));
