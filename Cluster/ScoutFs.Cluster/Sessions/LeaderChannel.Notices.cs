@@ -12,6 +12,10 @@ public sealed partial class LeaderChannel : IChangeNotices
 {
     private volatile Func<ChangeNotice, Task<bool>>? _recipient;
 
+    // Guarded by _mutex.
+    private readonly NoticeBacklog _backlog = new();
+    private bool _isSendingBacklog;
+
     /// <inheritdoc/>
     public void SetRecipient(Func<ChangeNotice, Task<bool>> recipient) => _recipient = recipient;
 
@@ -23,7 +27,10 @@ public sealed partial class LeaderChannel : IChangeNotices
         {
             // A write under a lock that the mount holds must not wait for an election.
             if (!_session.IsOpen || _link is not { } link)
+            {
+                _backlog.Add(notice);
                 return true;
+            }
 
             // No agent of another node will answer while this leader lasts.
             if (!link.Features.HasFlag(LinkFeatures.Notices))
@@ -34,7 +41,39 @@ public sealed partial class LeaderChannel : IChangeNotices
         }
 
         var (error, response) = await CallAsync<WireNotice>(call, CancellationToken.None);
+        if (error == FsError.Cancelled)
+            SendLater(notice);
         return error != FsError.None || response.IsWatched != 0;
+    }
+
+    /// <inheritdoc/>
+    public void SendLater(ChangeNotice notice)
+    {
+        lock (_mutex)
+            _backlog.Add(notice);
+        _ = SendBacklogAsync();
+    }
+
+    private async Task SendBacklogAsync()
+    {
+        while (true)
+        {
+            ChangeNotice notice;
+            lock (_mutex)
+            {
+                if (_isSendingBacklog || _isExiting || !_session.IsOpen || _link is null
+                    || !_backlog.TryTake(out notice))
+                {
+                    return;
+                }
+
+                _isSendingBacklog = true;
+            }
+
+            _ = await SendAsync(notice);
+            lock (_mutex)
+                _isSendingBacklog = false;
+        }
     }
 
     private async Task AckNoticeAsync(ulong token, WireNotice notice)

@@ -6,6 +6,7 @@ using ScoutFs.Cluster.FileLocks;
 using ScoutFs.Cluster.Shares;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Locking;
+using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 using ScoutFs.Volume.Transactions;
 
@@ -494,7 +495,9 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
         if (isAccepted)
         {
             link.NotifyFrames();
-            _greeted.TrySetResult(FsError.None);
+            _ = SendBacklogAsync();
+            if (!_greeted.TrySetResult(FsError.None) && !IsExiting)
+                _ = _recipient?.Invoke(new ChangeNotice(NoticeKind.Reconnected, Ino: 0));
             return true;
         }
 

@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Sessions;
@@ -14,26 +15,31 @@ internal sealed class NoticeRelay
     private readonly SortedDictionary<ulong, Relay> _relays = [];
     private ulong _lastId;
 
+    // By rid: directories that moved while the mount had no connection. It refreshes its file sizes by itself.
+    private readonly Dictionary<ulong, SortedSet<ulong>> _moves = [];
+
     /// <summary>Starts to relay a notice.</summary>
     /// <param name="sender">Session that it came from.</param>
     /// <param name="requestId">ID of the sender's request.</param>
     /// <param name="notice">The notice.</param>
     /// <param name="sessions">All sessions of the leader.</param>
-    /// <param name="areMountsMissing">Mounts of an earlier leader have not greeted yet.</param>
+    /// <param name="expected">Mounts of an earlier leader that have not greeted yet.</param>
     public void Start(
         LeaderSession sender,
         ulong requestId,
         WireNotice notice,
         IEnumerable<LeaderSession> sessions,
-        bool areMountsMissing)
+        IEnumerable<ulong> expected)
     {
         notice.RelayId = ++_lastId;
-        var relay = new Relay(sender, requestId, notice) { IsWatched = areMountsMissing };
+        var relay = new Relay(sender, requestId, notice);
+        foreach (ulong rid in expected)
+            Keep(rid);
         foreach (var session in sessions.Where(session => session != sender))
         {
             if (session.Features is not { } features)
             {
-                relay.IsWatched = true;
+                Keep(session.Rid);
             }
             else if (features.HasFlag(LinkFeatures.Notices))
             {
@@ -46,7 +52,29 @@ internal sealed class NoticeRelay
             relay.Respond();
         else
             _relays.Add(_lastId, relay);
+
+        void Keep(ulong rid)
+        {
+            relay.IsWatched = true;
+            if (notice.Kind == (byte)NoticeKind.Moved && !_moves.TryAdd(rid, [notice.Ino]))
+                _ = _moves[rid].Add(notice.Ino);
+        }
     }
+
+    /// <summary>Sends a mount that has connected the moves that it has missed. No relay waits for them.</summary>
+    public void OnJoined(LeaderSession session, LinkFeatures features)
+    {
+        if (!_moves.Remove(session.Rid, out var moved) || !features.HasFlag(LinkFeatures.Notices))
+            return;
+        foreach (ulong ino in moved)
+        {
+            var wire = new WireNotice { Ino = ino, Kind = (byte)NoticeKind.Moved };
+            session.Send(WireCommand.Notice, Disk.Bytes(in wire));
+        }
+    }
+
+    /// <summary>Drops the moves that were kept for a mount that will not connect again.</summary>
+    public void Forget(ulong rid) => _moves.Remove(rid);
 
     /// <summary>Takes a mount's response; one that no relay waits for is ignored.</summary>
     public void OnResponse(ulong rid, ulong relayId, bool isWatched)

@@ -143,6 +143,7 @@ public sealed class SessionTable
         lock (_mutex)
         {
             _openMap.Remove(rid);
+            _notices.Forget(rid);
             NoteGreeted(rid);
         }
     }
@@ -163,6 +164,7 @@ public sealed class SessionTable
             _sessions.Remove(rid, out session);
             _reclaimed.Add(rid);
             _notices.Skip(rid);
+            _notices.Forget(rid);
         }
 
         session?.Abandon();
@@ -246,6 +248,7 @@ public sealed class SessionTable
             if (isNew)
                 _sessions.Add(rid, session);
             NoteGreeted(rid);
+            _notices.OnJoined(session, connection.Features);
             if (!_reclaimed.Contains(rid))
                 _fileLocks.OnJoined(rid, connection.Features.HasFlag(LinkFeatures.FileLocks));
             if (isFirstContact)
@@ -312,7 +315,7 @@ public sealed class SessionTable
     internal void OnNotice(LeaderSession sender, ulong requestId, in WireNotice notice)
     {
         lock (_mutex)
-            _notices.Start(sender, requestId, notice, _sessions.Values, areMountsMissing: _expected.Count > 0);
+            _notices.Start(sender, requestId, notice, _sessions.Values, _expected);
     }
 
     /// <summary>A mount has handled a change notice.</summary>

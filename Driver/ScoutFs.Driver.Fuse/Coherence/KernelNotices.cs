@@ -4,6 +4,7 @@ using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.PageCache;
 using ScoutFs.Platform.Threading;
 using ScoutFs.Volume.Mounting;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse.Coherence;
 
@@ -62,6 +63,8 @@ internal sealed class KernelNotices(FileSystem fs, PageCacheCoherence pages, Sel
     /// <summary>Handles another node's notice; returns whether the file is open for reading here.</summary>
     public async Task<bool> ReceiveAsync(ChangeNotice notice)
     {
+        if (notice.Kind == NoticeKind.Reconnected)
+            await Task.Run(RefreshSizesAsync);
         if (notice.Kind == NoticeKind.Moved && fs.IsInUse(notice.Ino))
         {
             // Two nodes that rename at the same time would each wait for a directory that the other has locked.
@@ -80,8 +83,25 @@ internal sealed class KernelNotices(FileSystem fs, PageCacheCoherence pages, Sel
 
         await pages.Sizes.OnReportedAsync(file, notice.SizeBytes);
         if (notice.Kind == NoticeKind.Truncated)
-            await pages.CorrectSizeAsync(notice.Ino, isLocked: false);
+            await CorrectSizeAsync(notice.Ino);
         return true;
+    }
+
+    // A size is unverified from the moment at which this node loses the file's lock.
+    private async Task RefreshSizesAsync()
+    {
+        foreach (ulong ino in pages.Files.ListOpenForReading())
+        {
+            if (pages.Sizes.IsUnverified(ino) && pages.Files.FindOpen(ino) is { ReaderCount: > 0 })
+                await CorrectSizeAsync(ino);
+        }
+    }
+
+    // The lock comes first, because a new leader may withhold it for longer than the correction's timeout.
+    private async ValueTask CorrectSizeAsync(ulong ino)
+    {
+        if (await fs.GetAttributesAsync(ino, CancellationToken.None) is (FsError.None, _))
+            await pages.CorrectSizeAsync(ino, isLocked: false);
     }
 
     // The kernel refuses to move a dentry while its old parent is locked.

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using ScoutFs.Volume.Mounting;
 
 namespace ScoutFs.Driver.Fuse.Coherence;
@@ -84,6 +85,13 @@ internal sealed class OpenFileTable(FileSystem fs, WritablePages writable)
     {
         lock (_files)
             return _files.TryGetValue(ino, out var file) && file.OpenCount > 0 ? file : null;
+    }
+
+    /// <summary>Returns the inode numbers of the files that are open for reading.</summary>
+    public ulong[] ListOpenForReading()
+    {
+        lock (_files)
+            return [.. _files.Values.Where(static file => file.ReaderCount > 0).Select(static file => file.Ino)];
     }
 
     /// <summary>Selects the given files whose pages must be dropped before their lock is released. Files that

@@ -19,7 +19,7 @@ public sealed class ChangeNotices : IChangeNotices
     // mount-wide lock.
     private readonly (ulong Ino, ulong Grant)[] _unwatched = new (ulong, ulong)[1024];
 
-    // A notice that timed out. None is sent until it completes, so an unresponsive node delays each node only once.
+    // A notice that timed out. None is awaited until it completes, so an unresponsive node delays each node only once.
     private volatile Task _overdue = Task.CompletedTask;
     private volatile Func<ChangeNotice, Task<bool>>? _frontEnd;
 
@@ -46,6 +46,9 @@ public sealed class ChangeNotices : IChangeNotices
     public Task<bool> SendAsync(ChangeNotice notice) => _channel.SendAsync(notice);
 
     /// <inheritdoc/>
+    public void SendLater(ChangeNotice notice) => _channel.SendLater(notice);
+
+    /// <inheritdoc/>
     public void SetRecipient(Func<ChangeNotice, Task<bool>> recipient) => _frontEnd = recipient;
 
     /// <summary>Returns when the other kernels know of a change, or after 5 seconds.</summary>
@@ -56,8 +59,14 @@ public sealed class ChangeNotices : IChangeNotices
         lock (_mount.Gate)
         {
             grant = notice.Kind is NoticeKind.Extended or NoticeKind.Truncated ? WriteGrantOf(notice.Ino) : 0;
-            if (!_overdue.IsCompleted || (grant != 0 && SlotOf(notice.Ino) == (notice.Ino, grant)))
+            if (grant != 0 && SlotOf(notice.Ino) == (notice.Ino, grant))
                 return;
+        }
+
+        if (!_overdue.IsCompleted)
+        {
+            SendLater(notice);
+            return;
         }
 
         var sent = SendAsync(notice);

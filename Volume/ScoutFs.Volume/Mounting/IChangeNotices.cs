@@ -26,6 +26,10 @@ public enum NoticeKind : byte
 
     /// <summary>An agent answers that demand with the <see cref="SpaceOutlook"/> that the notice states.</summary>
     SpaceAnswer = 6,
+
+    /// <summary>This mount has connected to a leader, and may have missed notices about any inode. Never sent.
+    /// </summary>
+    Reconnected = 7,
 }
 
 /// <summary>A change to state that a kernel uses without asking its filesystem.</summary>
@@ -42,6 +46,10 @@ public interface IChangeNotices
     /// <summary>Sends a notice, and completes when every connected mount has handled it.</summary>
     /// <returns>False when all mounts that take notices responded that they need none about this inode.</returns>
     Task<bool> SendAsync(ChangeNotice notice);
+
+    /// <summary>Sends a notice about a size or a move in the background, once this mount is connected and the previous
+    /// such notice is handled. Ignores other kinds.</summary>
+    void SendLater(ChangeNotice notice);
 
     /// <summary>Sets the recipient of other mounts' notices.</summary>
     /// <param name="recipient">Returns whether it needs further notices about the inode. It must not block its thread
