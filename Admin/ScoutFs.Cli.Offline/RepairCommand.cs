@@ -79,7 +79,7 @@ internal static class RepairCommand
             Notes =
             {
                 "Unmount the volume on all nodes first. Afterward, mount NEWMETA with DATA; META no longer fits. An "
-                + "interrupted repair leaves the volume unchanged: run the same command again.",
+                + "interrupted repair leaves the volume unchanged or repaired: run the same command again.",
                 "Exit codes: 0 no damaged file was found; 1 the repair succeeded, and lists damaged files, or gaps "
                 + "that it cannot trace to files; 2 it failed or was refused.",
                 "If META or DATA is a copy, it must be newer than the last write to the volume. A repair cannot "

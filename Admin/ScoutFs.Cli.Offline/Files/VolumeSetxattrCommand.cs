@@ -1,8 +1,10 @@
 using System;
 using System.CommandLine;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Cluster.Quorum;
 using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
@@ -61,7 +63,12 @@ internal static class VolumeSetxattrCommand
                 console,
                 operands.Read(parse),
                 mount => SetAsync(
-                    mount, parse.GetRequiredValue(path), parse.GetRequiredValue(name), bytes, cancellationToken),
+                    console,
+                    mount,
+                    parse.GetRequiredValue(path),
+                    parse.GetRequiredValue(name),
+                    bytes,
+                    cancellationToken),
                 cancellationToken);
         });
         return command;
@@ -84,7 +91,12 @@ internal static class VolumeSetxattrCommand
     }
 
     private static async Task<int> SetAsync(
-        VolumeMount mount, string path, string name, byte[]? value, CancellationToken cancellationToken)
+        CliConsole console,
+        VolumeMount mount,
+        string path,
+        string name,
+        byte[]? value,
+        CancellationToken cancellationToken)
     {
         var found = await mount.FindAsync(path, followsLast: false, cancellationToken);
         string shown = NameText.Printable(found.Path);
@@ -98,7 +110,7 @@ internal static class VolumeSetxattrCommand
 
         byte[] bytes = EntryLocation.Encode(name);
         var error = found.Ino == FormatConstants.RootIno && SettingNames.All.Contains(name)
-            ? await ChangeSettingAsync(mount, name, value, cancellationToken)
+            ? await ChangeSettingAsync(console, mount, name, value, cancellationToken)
             : await mount.Fs.SetXattrAsync(found.Ino, bytes, value, XattrMode.Any, cancellationToken);
         string verb = $"{(value is null ? "remove" : "set")} {name} of {shown}";
         ThrowIfNamed(error);
@@ -125,16 +137,18 @@ internal static class VolumeSetxattrCommand
     }
 
     private static async Task<FsError> ChangeSettingAsync(
-        VolumeMount mount, string name, byte[]? value, CancellationToken cancellationToken)
+        CliConsole console, VolumeMount mount, string name, byte[]? value, CancellationToken cancellationToken)
     {
-        bool isMissing = false;
+        SettingChange[] changes = [];
         var error = await mount.Fs.Settings.ChangeAsync(
-            stored =>
-            {
-                isMissing = value is null && (stored.Find(name) ?? stored.FindBackup(name)) is null;
-                return isMissing ? [] : [new SettingChange(name, value)];
-            },
+            stored => changes = value is null && (stored.Find(name) ?? stored.FindBackup(name)) is null
+                ? []
+                : new SecuritySettings(stored).Complete([new SettingChange(name, value)]),
             cancellationToken);
-        return isMissing ? FsError.NoXattr : error;
+        if (error != FsError.None)
+            return error;
+        foreach (var restored in changes.Skip(1))
+            console.Note($"The setting {restored.Name} had been removed or replaced, and was restored.");
+        return changes is [] ? FsError.NoXattr : error;
     }
 }

@@ -16,6 +16,8 @@ internal static class ClusterChangeCommands
 
     private const string Address = "IPv4 address of the slot, optionally with :PORT.";
     private const string UnmountFirst = "Unmount the volume on that node first, or wait until it is fenced.";
+    private const string UnreachedNodes =
+        "Under a kernel-module leader, first unmount the other user-mode nodes that have no quorum slot.";
 
     /// <summary>The warning after a revocation. The node refuses the name of a mounted host and knows no others, so it
     /// cannot tell a misspelled name from a correct one.</summary>
@@ -62,7 +64,11 @@ internal static class ClusterChangeCommands
             new("set-fence", "Changes the fence method on all user-mode nodes.")
             {
                 Examples = { new("cluster set-fence /mnt/archive program", "Use /etc/scoutfs/fence from now on") },
-                Notes = { "First install the program or the Redfish file at its default path on every host." },
+                Notes =
+                {
+                    "First install the program or the Redfish file at its default path on every host.",
+                    UnreachedNodes,
+                },
             },
             _ => new() { Kind = ChangeKind.SetFence },
             new Argument<string>("METHOD") { Description = "The new method: confirm, program or redfish." }),
@@ -70,7 +76,11 @@ internal static class ClusterChangeCommands
             new("set-options", "Changes mount options that the volume stores for all nodes.")
             {
                 Examples = { new("cluster set-options /mnt/archive fence_timeout_s=120", "Keep the other options") },
-                Notes = { "Mounted user-mode nodes apply them immediately. Their own options take precedence." },
+                Notes =
+                {
+                    "Mounted user-mode nodes apply them immediately. Their own options take precedence.",
+                    UnreachedNodes,
+                },
             },
             _ => new() { Kind = ChangeKind.SetOptions },
             new Argument<string>("LIST")
@@ -173,7 +183,7 @@ internal static class ClusterChangeCommands
                 {
                     UnmountFirst,
                     "Also take the disks away from the host.",
-                    "Under a kernel-module leader, first unmount the other user-mode nodes that have no quorum slot.",
+                    UnreachedNodes,
                 },
             },
             parse => new() { Kind = ChangeKind.Revoke, IsUndo = parse.GetValue(undo) },

@@ -269,12 +269,9 @@ internal sealed class ClusterSetup(CliConsole console, ClusterHost host, Cluster
                     new(ClusterSettings.XattrName, Encoding.ASCII.GetBytes(settings.ToString())),
                     new(JoinSecret.XattrName, secret.Encrypt(fsid, token)),
                 ];
-
-                // Only the missing key shows that a copy has replaced the other settings, so they are restored with it.
                 SettingChange[] all = [];
                 var error = await mount.Fs.Settings.ChangeAsync(
-                    old => all = [.. changes.UnionBy(new SecuritySettings(old).Restoration, static one => one.Name)],
-                    cancellationToken);
+                    old => all = new SecuritySettings(old).Complete(changes), cancellationToken);
                 mount.Require(error, "store the cluster's settings");
                 foreach (var restored in all.Skip(changes.Length))
                     console.Note($"The setting {restored.Name} had been removed or replaced, and was restored.");

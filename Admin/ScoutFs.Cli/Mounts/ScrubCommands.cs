@@ -81,7 +81,7 @@ internal static class ScrubCommands
             command.Add(wait);
             command.Notes.Add(
                 $"Exit codes: 0 success; 1 {(isQuery ? "" : "with --wait, ")}the scrub has findings; 2 the command "
-                + "failed or, with --wait, the scrub did not complete.");
+                + "failed or, with --wait, the scrub stopped early without findings.");
         }
 
         command.Add(json);

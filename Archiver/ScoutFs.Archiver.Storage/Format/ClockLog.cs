@@ -11,7 +11,8 @@ namespace ScoutFs.Archiver.Format;
 /// <summary>The times that archivers' clocks showed, each with the volume's committed seq. Immutable.</summary>
 /// <remarks>
 /// <para>A change is at least as old as an entry that has its seq. The age of an entry is the sum of the plausible
-/// steps to later entries, so a clock that jumps makes nothing older.</para>
+/// steps to later entries, so a clock that jumps makes nothing older. Between two entries of one mount, no more time
+/// counts than the host's monotonic clock has measured.</para>
 /// <para>Concurrent writers may lose an entry, and the object may be lost. Either only delays expiry.</para>
 /// </remarks>
 internal sealed class ClockLog(IReadOnlyList<ClockLog.Entry> entries)
@@ -28,6 +29,12 @@ internal sealed class ClockLog(IReadOnlyList<ClockLog.Entry> entries)
     // A daily "run --once" must count, whatever the retention period.
     private const long MinPlausibleSeconds = 36 * HourSeconds;
     private const string CleanWord = "clean";
+
+    // Begins a line of its own after the entry, because earlier releases skip that, but would misread a fourth word.
+    private const string UptimeWord = "uptime";
+
+    // Covers the rounding of both clocks, and the time between their readings.
+    private const long DriftSeconds = 5;
 
     /// <summary>In the order in which they were made.</summary>
     public IReadOnlyList<Entry> Entries { get; } = entries;
@@ -46,6 +53,10 @@ internal sealed class ClockLog(IReadOnlyList<ClockLog.Entry> entries)
             if (words.Length >= 2 && long.TryParse(words[0], NumberStyles.None, provider: null, out long time)
                 && ulong.TryParse(words[1], NumberStyles.None, provider: null, out ulong seq))
                 entries.Add(new Entry(time, seq, words is [_, _, CleanWord]));
+            else if (words is [UptimeWord, var first, var second] && entries is [.., { MountId: 0 } last]
+                && ulong.TryParse(first, NumberStyles.AllowHexSpecifier, provider: null, out ulong mountId)
+                && long.TryParse(second, NumberStyles.None, provider: null, out long uptime))
+                entries[^1] = last with { MountId = mountId, Uptime = uptime };
         }
 
         return new ClockLog(entries);
@@ -58,7 +69,7 @@ internal sealed class ClockLog(IReadOnlyList<ClockLog.Entry> entries)
     {
         var log = await ReadAsync(store, fsid, cancellationToken);
         await log.AppendAsync(store, ArchiveKeys.Clock(fsid), entry, keep, cancellationToken);
-        return log.FindJump(entry.Time, keep);
+        return log.FindJump(entry, keep);
     }
 
     /// <summary>A time as the commands print and accept it.</summary>
@@ -76,12 +87,20 @@ internal sealed class ClockLog(IReadOnlyList<ClockLog.Entry> entries)
             : Task.CompletedTask;
     }
 
-    /// <summary>A warning if the step from the last entry to a time is not plausible.</summary>
-    public string? FindJump(long time, TimeSpan keep) =>
-        Entries is [.., var last] && (time < last.Time - ToleranceSeconds || time > last.Time + PlausibleSeconds(keep))
-            ? $"The clock shows {TextOf(time)}, but the archiver that ran last saw {TextOf(last.Time)}. Check the "
-                + "clocks of all nodes. This step does not count toward clean.keepDays."
+    /// <summary>A warning if the step from the last entry to another is not plausible.</summary>
+    public string? FindJump(Entry entry, TimeSpan keep)
+    {
+        if (Entries is not [.., var last])
+            return null;
+        long step = entry.Time - last.Time;
+        return step < -ToleranceSeconds || step > PlausibleSeconds(keep)
+            ? $"The clock shows {TextOf(entry.Time)}, but the archiver that ran last saw {TextOf(last.Time)}. Check "
+                + "the clocks of all nodes. This step does not count toward clean.keepDays."
+            : entry.SecondsSince(last) is var passed && step - passed > ToleranceSeconds
+            ? $"The clock shows {TextOf(entry.Time)}, but by this host's uptime it is {TextOf(last.Time + passed)}. "
+                + "Check the clock, unless the host was suspended. The difference does not count toward clean.keepDays."
             : null;
+    }
 
     /// <summary>The log with one more entry. When it is full, its older half is thinned out.</summary>
     public ClockLog With(Entry entry, TimeSpan keep)
@@ -141,7 +160,8 @@ internal sealed class ClockLog(IReadOnlyList<ClockLog.Entry> entries)
             if (to <= from || (isGap && !countsGaps))
                 continue;
             counted.Add((from, to));
-            age += isGap && !hasJumped ? 0 : Math.Min(to - from, plausible);
+            long passed = Math.Min(to - from, Entries[i].SecondsSince(Entries[i - 1]));
+            age += isGap && !hasJumped ? 0 : Math.Min(passed, plausible);
             hasJumped |= isGap;
             if (age >= period.TotalSeconds)
                 return Entries.Skip(i - 1);
@@ -153,12 +173,37 @@ internal sealed class ClockLog(IReadOnlyList<ClockLog.Entry> entries)
     private Task WriteAsync(IObjectStore store, string key, CancellationToken cancellation) => store.WriteTextAsync(
         key,
         string.Concat(Entries.Select(entry =>
-            $"{entry.Time} {entry.Seq}{(entry.IsCleaning ? " " + CleanWord : "")}\n")),
+            $"{entry.Time} {entry.Seq}{(entry.IsCleaning ? " " + CleanWord : "")}\n"
+            + (entry.MountId == 0 ? "" : $"{UptimeWord} {entry.MountId:x16} {entry.Uptime}\n"))),
         cancellation);
 
     /// <summary>One reading of a clock.</summary>
     /// <param name="Time">In seconds since 1970.</param>
     /// <param name="Seq">The volume's committed seq at that moment.</param>
     /// <param name="IsCleaning">A cleaning began then, and has recorded the deletions up to it.</param>
-    internal readonly record struct Entry(long Time, ulong Seq, bool IsCleaning = false);
+    internal readonly record struct Entry(long Time, ulong Seq, bool IsCleaning = false)
+    {
+        /// <summary>The rid of the reader's mount, which lasts no longer than one boot; 0: unknown.</summary>
+        public ulong MountId { get; init; }
+
+        /// <summary>The host's monotonic clock, in seconds.</summary>
+        public long Uptime { get; init; }
+
+        /// <summary>Reads both clocks of the host that has a mount.</summary>
+        public static Entry Read(TimeProvider time, ulong mountId, ulong seq) =>
+            new(time.GetUtcNow().ToUnixTimeSeconds(), seq)
+            {
+                MountId = mountId,
+                Uptime = time.GetTimestamp() / time.TimestampFrequency,
+            };
+
+        /// <summary>The step from an earlier entry, without what the clock is known to have gained.</summary>
+        public long SecondsSince(Entry earlier)
+        {
+            long step = Time - earlier.Time, measured = Uptime - earlier.Uptime;
+            return MountId != 0 && MountId == earlier.MountId && measured >= 0 && step > measured + DriftSeconds
+                ? measured
+                : step;
+        }
+    }
 }

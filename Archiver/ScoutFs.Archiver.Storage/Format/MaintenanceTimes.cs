@@ -65,7 +65,7 @@ internal sealed record MaintenanceTimes(
             .Split('\n').Select(Parse).OfType<DateTimeOffset>(),
     ];
 
-    /// <summary>The time without a cleaning. A time in the future, from a wrong clock, postpones none.</summary>
+    /// <summary>The time without a cleaning. A time in the future, from a wrong clock, counts as past.</summary>
     public TimeSpan SinceCleaning(DateTimeOffset now) => (now - (Cleaned ?? Began ?? now)).Duration();
 
     private static async Task<DateTimeOffset?> ReadAsync(

@@ -144,10 +144,10 @@ internal sealed class CatalogueCleaner(
 
         // The deletions that are found get the committed seq.
         await volume.SyncAsync(cancellationToken);
-        var now = new ClockLog.Entry(
-            time.GetUtcNow().ToUnixTimeSeconds(), await volume.GetCommittedSeqAsync(cancellationToken), true);
+        ulong seq = await volume.GetCommittedSeqAsync(cancellationToken);
+        var now = ClockLog.Entry.Read(time, volume.MountId, seq) with { IsCleaning = true };
         var clock = await ClockLog.ReadAsync(view, fsid, cancellationToken);
-        result.ClockWarning = TrustsClock ? null : clock.FindJump(now.Time, retention.Period);
+        result.ClockWarning = TrustsClock ? null : clock.FindJump(now, retention.Period);
         var readings = clock.With(now, retention.Period);
         var limit = readings.FindLimit(retention.Period);
         await new HistoryCoverage(view, fsid).AdvanceAsync(0, cancellationToken);

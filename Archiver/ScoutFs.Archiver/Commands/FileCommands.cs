@@ -18,7 +18,7 @@ internal static class FileCommands
             host,
             "archive",
             "archived",
-            "Copies files now to all stores that their rules allow.",
+            "Copies files now, unless they are excluded, to all stores that their rules allow.",
             verb: null,
             FileOperations.MakeArchivingAsync);
 
@@ -27,7 +27,7 @@ internal static class FileCommands
         host,
         "release",
         "released",
-        "Frees the blocks of archived files that have verified copies, whatever their age and size.",
+        "Frees the blocks of files with verified copies, at any age, unless a pin or a setting keeps them online.",
         Verb.ReleaseUnpinned,
         FileOperations.MakeReleasingAsync);
 

@@ -167,11 +167,7 @@ internal static class InitCommand
         var uncompared = volume is null ? setup.Leaving.Copied.Except(abandoned) : setup.Leaving.Deferred;
         var compared = settings.Stores.ExceptBy(uncompared, store => store.Name);
         if (host.RememberSettings(setup.Mark.Id, file, compared) is { } why)
-        {
-            await MarkedErrors.NoteAsync(NameText.Escape(
-                "This host cannot keep a copy of the configuration, so a later \"init\" may not compare a store that "
-                + $"has moved or left. Correct the cause, and run \"init\" again before you change the stores. {why}"));
-        }
+            await MarkedErrors.NoteAsync(NameText.Escape(why));
 
         foreach (string line in plan.Losses.Concat(plan.Notices).Concat(plan.Mistakes))
             await MarkedErrors.NoteAsync(NameText.Escape(line));

@@ -33,7 +33,7 @@ internal static class RetentionCommand
             "--keep-days",
             "DAYS",
             "The new period. For a deleted file, it counts from the cleaning that found the deletion.");
-        var dryRun = command.AddFlag("--dry-run", "List what would expire, but change nothing.");
+        var dryRun = command.AddFlag("--dry-run", "List what would expire, but keep the period.");
         command.ChangingOptions = [days];
         days.Validators.Add(result =>
         {

@@ -85,8 +85,9 @@ internal static class RunCommand
 
             var (archiveId, volume) = (session.Stores.ArchiveId, session.Settings.Volume);
             string file = config ?? ArchiverConfiguration.DefaultFile;
-            if (host.RecallSettings(archiveId, volume)?.Volume != volume)
-                _ = host.RememberSettings(archiveId, file, session.Settings.Stores);
+            if (host.RecallSettings(archiveId, volume)?.Volume != volume
+                && host.RememberSettings(archiveId, file, session.Settings.Stores) is { } why)
+                report.Warn(why);
             using var own = new Mover(session.Volume, session.Store, session.Settings, report, host.Time)
             {
                 FlushTapes = session.Tapes is null ? null : end => session.Tapes.FlushAsync(report, end),

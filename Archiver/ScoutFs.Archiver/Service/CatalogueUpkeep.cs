@@ -47,7 +47,7 @@ internal sealed class CatalogueUpkeep(
             report.Warn(notice);
         _retention = retention;
         ulong seq = await volume.GetCommittedSeqAsync(cancellationToken);
-        var now = new ClockLog.Entry(time.GetUtcNow().ToUnixTimeSeconds(), seq);
+        var now = ClockLog.Entry.Read(time, volume.MountId, seq);
         if (await ClockLog.NoteAsync(store, epoch.Number, now, retention.Period, cancellationToken) is { } jump)
             report.Warn(jump);
     }

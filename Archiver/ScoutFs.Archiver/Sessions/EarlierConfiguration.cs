@@ -45,7 +45,7 @@ internal sealed class EarlierConfiguration(string state)
 
     /// <summary>Replaces it with a file, and notes which files the marks of some stores are. What was noted of other
     /// stores, and of those that are away, is kept: a later "init" must still notice a swap of their disks.</summary>
-    /// <returns>Why that has failed; null if it has not.</returns>
+    /// <returns>A warning if that has failed; otherwise null.</returns>
     public string? Write(string archiveId, string file, IEnumerable<StoreSettings> stores)
     {
         try
@@ -60,7 +60,9 @@ internal sealed class EarlierConfiguration(string state)
         }
         catch (Exception exception) when (IsFailure(exception))
         {
-            return exception.Message;
+            return "This host cannot keep a copy of the configuration, so a later \"init\" may not compare a store "
+                + "that has moved or left. Correct the cause, and run \"init\" again before you change the stores. "
+                + exception.Message;
         }
     }
 

@@ -99,6 +99,13 @@ public sealed class SecuritySettings(StoredSettings stored)
     public IReadOnlyList<SettingChange> BackupUpdatesAfter(ImmutableSortedSet<uint> unmounted) =>
         [.. BackupUpdates.Where(one => one.Name != SettingNames.LinuxNodes || FormerLinuxHosts.IsSubsetOf(unmounted))];
 
+    /// <summary>Some changes, followed by the <see cref="Restoration"/> of other settings if they change the CA key.
+    /// Only the missing key shows that a copy has replaced those.</summary>
+    public SettingChange[] Complete(SettingChange[] changes) =>
+        Array.Exists(changes, static one => one.Name == SettingNames.ClusterJoin)
+            ? [.. changes.UnionBy(Restoration, static one => one.Name)]
+            : changes;
+
     /// <summary>The value in force of a security setting; null if there is none.</summary>
     public byte[]? ValueOf(string name)
     {

@@ -38,7 +38,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
     /// <param name="request">The request.</param>
     /// <param name="sizeBytes">Size of the file, read after the request arrived.</param>
     /// <returns>As any write; Stale if an unknown call may be an append that would overwrite another node's data,
-    /// or leave a hole.</returns>
+    /// or leave a hole, or if the rest of an append would not follow its start.</returns>
     public async ValueTask<(FsError Error, int Written)> WriteAsync(FuseRequest request, ulong sizeBytes)
     {
         var file = pages.Files.FindOpen(request.Header.Node)!;
@@ -55,7 +55,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
             buffered?.OnBegun(wanted);
             outcome = await PlaceAsync(request, file, sizeBytes);
             if (outcome.Error == FsError.NoSpace)
-                outcome = await PlaceWhenFreeAsync(request, file, sizeBytes);
+                outcome = await PlaceWhenFreeAsync(request, file, sizeBytes, outcome.Unfinished);
             buffered?.OnEnded();
         }
 
@@ -105,13 +105,16 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         return error == FsError.None;
     }
 
-    private async ValueTask<Outcome> PlaceWhenFreeAsync(FuseRequest request, OpenFileState file, ulong sizeBytes)
+    private async ValueTask<Outcome> PlaceWhenFreeAsync(
+        FuseRequest request, OpenFileState file, ulong sizeBytes, SplitAppend? unfinished)
     {
         var outcome = default(Outcome);
         var error = await fs.RetryWhenFreeAsync(
             request,
             request.Arguments<FuseWriteIn>().Length,
-            async () => (outcome = await PlaceAsync(request, file, sizeBytes)).Error);
+            async () => (outcome = await (unfinished is null
+                ? PlaceAsync(request, file, sizeBytes)
+                : ContinueAsync(request, file, unfinished))).Error);
         return outcome with { Error = error };
     }
 
@@ -141,7 +144,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         if (Interlocked.Exchange(ref file.Append, null) is { } split)
         {
             if ((split.Thread, split.Call, split.NextOffset) == (thread, call, wanted.Offset))
-                return await AppendAsync(request, file, call, split.RemainingBytes, split.Lease);
+                return await ContinueAsync(request, file, split);
             if (split.Lease is not null)
                 End(file, split.Lease);
         }
@@ -149,7 +152,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         if (call.Appends ?? hasAppendFlag)
         {
             ulong callBytes = await _calls.MeasureAsync(thread, call, (int)wanted.Length, IsBuffered(wanted));
-            return await AppendAsync(request, file, call, callBytes, lease: null);
+            return await AppendAsync(request, file, call, callBytes, earlier: null);
         }
 
         if (!call.IsKnown && isAtEnd && await PutAtEndAsync(request, file) is { Error: not FsError.Stale } written)
@@ -230,20 +233,32 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         return new Outcome(FsError.Cancelled);
     }
 
-    // If a lease is passed in, the caller already holds the file's page lock.
+    private async ValueTask<Outcome> ContinueAsync(FuseRequest request, OpenFileState file, SplitAppend earlier)
+    {
+        var outcome = await AppendAsync(request, file, earlier.Call, earlier.RemainingBytes, earlier);
+        return outcome.Error == FsError.NoSpace ? outcome with { Unfinished = earlier with { Lease = null } } : outcome;
+    }
+
+    // If the earlier part has a lease, the caller already holds the file's page lock. Without one, another node may
+    // have changed the size. The rest then fails, and the kernel reports a short write.
     private async ValueTask<Outcome> AppendAsync(
-        FuseRequest request, OpenFileState file, WriteCall call, ulong remainingBytes, PageCacheLease? lease)
+        FuseRequest request, OpenFileState file, WriteCall call, ulong remainingBytes, SplitAppend? earlier)
     {
         var wanted = request.Arguments<FuseWriteIn>();
-        bool needsLoan = remainingBytes > (ulong)Math.Min(wanted.Length, fs.MaxPieceBytes);
-        for (; lease is not null || await LockPagesAsync(request, file); lease = null)
+        bool needsLoan = earlier is not null || remainingBytes > (ulong)Math.Min(wanted.Length, fs.MaxPieceBytes);
+        for (var lease = earlier?.Lease; lease is not null || await LockPagesAsync(request, file); lease = null)
         {
             SplitAppend? split = null;
             try
             {
                 var refusal = FsError.None;
                 if (needsLoan && lease is null)
+                {
                     (refusal, lease) = await fs.BorrowAsync(file.Ino, LockMode.Write, pages, request.Interrupted);
+                    if (refusal == FsError.None && earlier is not null)
+                        refusal = await RequireSizeAsync(file.Ino, earlier.SizeBytes);
+                }
+
                 if (refusal != FsError.None)
                     return new Outcome(refusal);
                 var outcome = await PutLockedAsync(request, file, isAppend: true, WriteFlags.None);
@@ -252,9 +267,14 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
                 if (outcome.Written == wanted.Length && remainingBytes > wanted.Length)
                 {
                     split = new SplitAppend(
-                        request.Header.Pid, call, wanted.Offset + wanted.Length, remainingBytes - wanted.Length, lease);
+                        request.Header.Pid,
+                        call,
+                        wanted.Offset + wanted.Length,
+                        remainingBytes - wanted.Length,
+                        outcome.SizeBytes,
+                        lease);
                     Volatile.Write(ref file.Append, split);
-                    _ = ExpireAsync(file, split, outcome.SizeBytes);
+                    _ = ExpireAsync(file, split);
                 }
 
                 if (outcome.Error != FsError.Offline)
@@ -271,6 +291,12 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         }
 
         return new Outcome(FsError.Cancelled);
+    }
+
+    private async ValueTask<FsError> RequireSizeAsync(ulong ino, ulong sizeBytes)
+    {
+        var (error, item) = await fs.GetAttributesAsync(ino, default);
+        return error == FsError.None && item.Size != sizeBytes ? FsError.Stale : error;
     }
 
     // Cached pages of the range are dropped first, or the kernel would write them back later and undo the write.
@@ -342,7 +368,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         return error;
     }
 
-    private async Task ExpireAsync(OpenFileState file, SplitAppend split, ulong sizeBytes)
+    private async Task ExpireAsync(OpenFileState file, SplitAppend split)
     {
         bool hasLeft = false;
         for (int waitedMs = 0; waitedMs < TimeoutMs && !hasLeft; waitedMs += PollMs)
@@ -358,7 +384,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         if (!ReferenceEquals(Interlocked.CompareExchange(ref file.Append, remaining, split), split))
             return;
         End(file, split.Lease);
-        await notices.OnExtendedAsync(file.Ino, sizeBytes);
+        await notices.OnExtendedAsync(file.Ino, split.SizeBytes);
     }
 
     private void End(OpenFileState file, PageCacheLease? lease)
@@ -368,6 +394,8 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         file.PageLock.Leave();
     }
 
-    // SizeBytes is the size of the file after the write, 0 after an error.
-    private readonly record struct Outcome(FsError Error, int Written = 0, ulong SizeBytes = 0);
+    // SizeBytes is the size of the file after the write, 0 after an error. Unfinished is the append whose rest has
+    // found no space.
+    private readonly record struct Outcome(
+        FsError Error, int Written = 0, ulong SizeBytes = 0, SplitAppend? Unfinished = null);
 }

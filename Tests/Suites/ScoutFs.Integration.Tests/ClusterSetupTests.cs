@@ -191,7 +191,8 @@ internal sealed class ClusterSetupTests
     }
 
     [Test]
-    public async Task Init_AfterACopyOverTheSettings_RestoresLinuxNodes([Values("allow 10.0.0.4", null)] string? own)
+    public async Task Init_AfterACopyOverTheSettings_RestoresLinuxNodes(
+        [Values("allow 10.0.0.4", null)] string? own, [Values] bool removesKey)
     {
         _ = (await _first.InitAsync(_nodes, "-A", Slot0, NoService)).Expect(0);
         byte[]? list = own is null ? null : Encoding.ASCII.GetBytes(own);
@@ -201,12 +202,14 @@ internal sealed class ClusterSetupTests
             new(SettingNames.ClusterJoin, before.ValueOf(SettingNames.ClusterJoin)) { IsBackupOnly = true },
             new(SettingNames.LinuxNodes, list) { IsBackupOnly = true });
 
+        string[] removal = ["volume", "setxattr", "-x", _images.Meta, _images.Data, "/", SettingNames.ClusterJoin];
+        var removed = removesKey ? (await CliRun.RunAsync(removal)).Expect(0) : null;
         var again = (await _first.InitAsync(Slot0, NoService)).Expect(0);
 
         var after = await ChangeAsync();
         Assert.That(after.ValueOf(SettingNames.LinuxNodes), Is.EqualTo(list));
         Assert.That(after.Damaged, Is.Empty);
-        Assert.That(again.Error, Does.Contain(SettingNames.LinuxNodes));
+        Assert.That((removed ?? again).Error, Does.Contain(SettingNames.LinuxNodes));
 
         // Returns the settings before the changes.
         Task<SecuritySettings> ChangeAsync(params SettingChange[] changes) => VolumeMount.RunAsync(

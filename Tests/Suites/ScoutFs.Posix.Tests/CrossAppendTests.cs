@@ -1,3 +1,4 @@
+using System;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Posix.Tests.Kernel;
@@ -6,10 +7,42 @@ using static ScoutFs.Testing.Syscalls.OpenFlags;
 
 namespace ScoutFs.Posix.Tests;
 
-/// <summary>Unidentified writes that may be appends, on a node whose last write was not at EOF.</summary>
+/// <summary>Appends that stall, and unidentified writes that may be appends, on a node whose last write was not at EOF.
+/// </summary>
 [OnMount(NeedsRoot = true, NeedsOwnVolume = true)]
 public sealed class CrossAppendTests : ClusterFixture
 {
+    // The caller stalls, because the second half of its buffer maps an offline file.
+    [Test]
+    public async Task Append_ThatStalls_IsWholeOrShort([Values] bool isOvertaken)
+    {
+        const int Half = 1 << 20;
+        var (here, there, name) = (Roots[0], Roots[1], $"stalled {isOvertaken}");
+        byte[] half = new byte[Half];
+        half.AsSpan().Fill((byte)'a');
+        using OpenFile source = here.Open(name + " source", O_RDWR | O_CREAT);
+        for (int offset = 0; offset < 4 * Half; offset += Half)
+            source.WriteAt(offset, half).Ok();
+        var version = source.StatMore().Version;
+        source.Release(2 * Half, 2 * Half, version).Ok();
+        using Mapping buffer = Mapping.Of(source, 4 * Half);
+        using OpenFile log = here.Open(name, O_WRONLY | O_CREAT | O_APPEND);
+        using OpenFile other = there.Open(name, O_WRONLY | O_APPEND);
+
+        var append = Task.Run(() => log.Write(buffer.Memory));
+        long start;
+        while ((start = there.Stat(name).Size) == 0 && !append.IsCompleted)
+            await Task.Delay(50);
+        if (isOvertaken)
+            other.Write("B").Ok();
+        for (int offset = 2 * Half; offset < 4 * Half; offset += Half)
+            source.Stage(offset, half, version).Ok();
+
+        Assert.That(start, Is.InRange(1, 2 * Half));
+        Assert.That((await append).Ok(), Is.EqualTo(isOvertaken ? start : 4 * Half));
+        Assert.That(there.Read(name), Is.EqualTo(isOvertaken ? new string('a', (int)start) + "B" : new('a', 4 * Half)));
+    }
+
     [Test]
     public void AsyncWrite_AtAFormerEnd_FailsOnce([Values] bool hasWritten, [Values] bool isTruncated)
     {

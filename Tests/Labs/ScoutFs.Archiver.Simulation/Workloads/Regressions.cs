@@ -63,6 +63,7 @@ internal sealed class Regressions(World world)
         ("inherited-copy", 2, one => one.VerifyInheritedCopyAsync()),
         ("rule-keeps", 2, one => one.Rules.KeepAsync(isIncremental: false)),
         ("rule-keeps-incrementally", 1, one => one.Rules.KeepAsync(isIncremental: true)),
+        ("rule-and-gaining-clock", 1, one => one.Rules.KeepWhileClockGainsAsync()),
         ("rule-not-yet-applied", 1, one => one.Rules.KeepUnvisitedAsync(isIncremental: false)),
         ("rule-not-yet-applied-incrementally", 2, one => one.Rules.KeepUnvisitedAsync(isIncremental: true)),
         ("rule-after-its-versions", 1, one => one.Rules.KeepOlderVersionsAsync(isIncremental: false)),

@@ -45,6 +45,24 @@ internal sealed class RuleHistories(World world, Node node)
         Require(!Stores.Exists(store => Has(store, raw)), "a version stays after the rule's period");
     }
 
+    // Each step is small enough to pass for a day without an archiver.
+    public async Task KeepWhileClockGainsAsync()
+    {
+        var raw = Write("raw/take");
+        await RunAsync("policy", "set", "raw", "--folder", Node.PathOf("raw"), "--keep", "6d");
+        await RunAsync("run", "--once");
+        Files.Remove("raw/take");
+        for (int steps = 0; steps < 10; steps++)
+        {
+            world.ClockErrors[_node.Name] = TimeSpan.FromHours(30 * steps);
+            await RunAsync("clean", "--full");
+        }
+
+        Require(Has(Stores[0], raw), "a version expires by the time that a clock has gained");
+        await CleanDailyAsync(8);
+        Require(!Has(Stores[0], raw), "a version stays after the rule's period");
+    }
+
     // No archiver visits the files between the rule, or the move, and their deletion.
     public async Task KeepUnvisitedAsync(bool isIncremental)
     {

@@ -88,6 +88,27 @@ internal sealed class WrongClockTests
     }
 
     [Test]
+    public async Task Limit_WithAClockThatGainsADayEachHour_AdvancesOnlyAcrossMounts([Values] bool isRemounted)
+    {
+        var store = new SimulatedStore();
+        string? warning = null;
+        for (ulong hour = 1; hour <= 40; hour++)
+        {
+            var entry = new ClockLog.Entry((long)hour * Day, hour, IsCleaning: true)
+            {
+                MountId = isRemounted ? hour : 0xabc,
+                Uptime = (long)hour * 3600,
+            };
+            warning = await ClockLog.NoteAsync(store, Fsid, entry, Keep, None);
+        }
+
+        var log = await ClockLog.ReadAsync(store, Fsid, None);
+        Assert.That((log.FindLimit(Keep).Seq, log.FindSeenTime() > 0), Is.EqualTo((isRemounted ? 10 : 0, isRemounted)));
+        Assert.That(warning, isRemounted ? Is.Null : Does.Contain("uptime"));
+        Assert.That(log.FindLastCleaning(long.MaxValue), Is.EqualTo(40));
+    }
+
+    [Test]
     public void Limit_AfterMoreCleaningsThanTheLogHolds_StillAdvances()
     {
         var keep = TimeSpan.FromDays(100);

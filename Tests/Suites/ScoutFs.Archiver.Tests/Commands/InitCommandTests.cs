@@ -84,7 +84,8 @@ internal sealed class InitCommandTests
     public async Task Configuration_ThatCannotBeKept_IsReported()
     {
         _host = "archiver.json";
-        Assert.That(await RunAsync("init", 0), Does.Contain("cannot keep a copy of the configuration"));
+        foreach (string command in (string[])["init", "run --once"])
+            Assert.That(await RunAsync(command, 0), Does.Contain("cannot keep a copy of the configuration"));
     }
 
     [Test]
