@@ -16,31 +16,32 @@ public sealed class CrossAppendTests : ClusterFixture
     [Test]
     public async Task Append_ThatStalls_IsWholeOrShort([Values] bool isOvertaken)
     {
-        const int Half = 1 << 20;
+        const int Mib = 1 << 20;
         var (here, there, name) = (Roots[0], Roots[1], $"stalled {isOvertaken}");
-        byte[] half = new byte[Half];
-        half.AsSpan().Fill((byte)'a');
-        using OpenFile source = here.Open(name + " source", O_RDWR | O_CREAT);
-        for (int offset = 0; offset < 4 * Half; offset += Half)
-            source.WriteAt(offset, half).Ok();
+        byte[] data = new byte[Mib];
+        data.AsSpan().Fill((byte)'a');
+        using OpenFile source = there.Open(name + " source", O_WRONLY | O_CREAT);
+        for (int offset = 0; offset < 4 * Mib; offset += Mib)
+            source.WriteAt(offset, data).Ok();
         var version = source.StatMore().Version;
-        source.Release(2 * Half, 2 * Half, version).Ok();
-        using Mapping buffer = Mapping.Of(source, 4 * Half);
+        source.Release(2 * Mib, 2 * Mib, version).Ok();
+        using OpenFile mapped = here.Open(name + " source");
+        using Mapping buffer = Mapping.Of(mapped, 4 * Mib, isWritable: false);
         using OpenFile log = here.Open(name, O_WRONLY | O_CREAT | O_APPEND);
         using OpenFile other = there.Open(name, O_WRONLY | O_APPEND);
 
         var append = Task.Run(() => log.Write(buffer.Memory));
-        long start;
-        while ((start = there.Stat(name).Size) == 0 && !append.IsCompleted)
+        long start = 0;
+        for (int polls = 0; polls < 1200 && (start = there.Stat(name).Size) == 0; polls++)
             await Task.Delay(50);
         if (isOvertaken)
             other.Write("B").Ok();
-        for (int offset = 2 * Half; offset < 4 * Half; offset += Half)
-            source.Stage(offset, half, version).Ok();
+        for (int offset = 2 * Mib; offset < 4 * Mib; offset += Mib)
+            source.Stage(offset, data, version).Ok();
 
-        Assert.That(start, Is.InRange(1, 2 * Half));
-        Assert.That((await append).Ok(), Is.EqualTo(isOvertaken ? start : 4 * Half));
-        Assert.That(there.Read(name), Is.EqualTo(isOvertaken ? new string('a', (int)start) + "B" : new('a', 4 * Half)));
+        Assert.That(start, Is.InRange(1, 2 * Mib));
+        Assert.That((await append).Ok(), Is.EqualTo(isOvertaken ? start : 4 * Mib));
+        Assert.That(there.Read(name), Is.EqualTo(isOvertaken ? new string('a', (int)start) + "B" : new('a', 4 * Mib)));
     }
 
     [Test]
