@@ -17,8 +17,7 @@ using ScoutFs.Hosting;
 namespace ScoutFs.Archiver.Ownership;
 
 /// <summary>The period since a volume was last rolled back or diverged from a clone, and its number in the archive.
-/// Only <see cref="HasEndedAsync"/>, <see cref="ClaimAsync"/>, <see cref="CoverAsync"/> and <see cref="NoteRecords"/>
-/// are thread-safe.</summary>
+/// Only <see cref="HasEndedAsync"/>, <see cref="ClaimAsync"/> and <see cref="NoteRecords"/> are thread-safe.</summary>
 /// <remarks>
 /// <para>A volume that was rolled back reuses inode numbers, versions and seqs. The archive therefore treats it as a
 /// new volume with the next number, which inherits the copies that its files name.</para>
@@ -38,7 +37,7 @@ internal sealed class VolumeEpoch
     private readonly VolumeClaims _claims;
     private readonly DiskOwnership _disks;
 
-    // The seq of a marker that is durable on the volume and in the store. A lost update only costs another marker.
+    // The seq of a marker that is durable on the volume and in the store.
     private ulong _reached;
 
     // Interlocked: the calls of NoteRecords. And how many of them came before the last marker.
@@ -257,27 +256,6 @@ internal sealed class VolumeEpoch
     {
         if (Interlocked.Read(ref _recordedCount) > _markedCount)
             await MarkAsync(await _volume.CommitAsync(cancellationToken), cancellationToken);
-    }
-
-    /// <summary>Prepares for releasing files that were tagged up to a seq: a marker must follow their copies, so that
-    /// the restore of a backup without these is seen as a rollback. It can run beside other markers, as a second
-    /// archiver would.</summary>
-    /// <remarks>A failure is ignored, because a full store must not keep the volume full too.</remarks>
-    public async Task CoverAsync(ulong seq, CancellationToken cancellationToken)
-    {
-        if (seq <= _reached)
-            return;
-        _ = await Attempt.CatchAsync(
-            MarkUnlessCoveredAsync,
-            exception => exception is StoreException or VolumeCallException { Fault: VolumeFault.Refused });
-
-        async Task MarkUnlessCoveredAsync()
-        {
-            if (await InspectMarkersAsync(cancellationToken) is var (reached, _))
-                _reached = Math.Max(_reached, reached);
-            if (seq > _reached)
-                await MarkAsync(await _volume.CommitAsync(cancellationToken), cancellationToken);
-        }
     }
 
     /// <summary>Finds out whether the store has lost what was written to it, as by a restore from a backup.</summary>

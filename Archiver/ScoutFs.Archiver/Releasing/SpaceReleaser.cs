@@ -69,9 +69,6 @@ internal sealed class SpaceReleaser(
     /// <summary>Awaited before verified files are released, also concurrently. It throws to end the work.</summary>
     public Func<CancellationToken, Task> Releasing { get; init; } = _ => Task.CompletedTask;
 
-    /// <inheritdoc cref="Ownership.VolumeEpoch.CoverAsync"/>
-    public Func<ulong, CancellationToken, Task> Cover { get; init; } = (_, _) => Task.CompletedTask;
-
     /// <summary>Whether more copies are verified concurrently in a distant store.</summary>
     public bool FollowsLatency { get; init; }
 
@@ -512,10 +509,7 @@ internal sealed class SpaceReleaser(
         var releases = await VerifyAsync(plans, gate, cancellationToken);
         await NoteDataSeqsAsync([.. releases.Keys.Select(ino => found[ino])], cancellationToken);
         if (releases.Count > 0)
-        {
-            await Cover(releases.Keys.Max(ino => found[ino].Inode.MetaSeq), cancellationToken);
             await Releasing(cancellationToken);
-        }
 
         // Checked last: a file may have been pinned, moved or given a rule while its copies were being verified.
         _ = await volume.GetPolicyAsync(isFresh: true, cancellationToken);

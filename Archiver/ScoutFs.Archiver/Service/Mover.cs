@@ -258,7 +258,6 @@ internal sealed class Mover : IDisposable
             IsHeld = ino => _recalls.Space.IsHeld(ino) || _relief.IsWritten(ino),
             PoliciesDiffer = () => _group!.PoliciesDiffer,
             WantedBlocks = () => _relief.WantedBlocks,
-            Cover = _life.CoverAsync,
             FollowsLatency = _settings.Archive.FollowsLatency,
         };
         return new(_volume, releaser, _group!, _report, _time)

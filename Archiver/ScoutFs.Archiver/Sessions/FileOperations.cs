@@ -85,7 +85,6 @@ internal static class FileOperations
             volume, epoch.Number, settings.Release, exclude, ContentsOf(session), report, time)
         {
             FollowsLatency = settings.Archive.FollowsLatency,
-            Cover = epoch.CoverAsync,
             Releasing = policies.RequireUnchangedAsync,
         };
         return new FileReleasing(volume, releaser, new ExcludedPaths(exclude), time)

@@ -3,11 +3,9 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Archiver.Archiving;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Retention;
-using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Archiver.Volumes;
@@ -33,27 +31,6 @@ internal sealed class VolumeEpochTests
         _ = await site.RunOnceAsync();
         Assert.That(await site.ListIntactAsync('a'), Does.Contain(13UL));
         Assert.That(site.Said, Has.Some.Contain("was rolled back"));
-    }
-
-    // The pass that has copied the file dies before its last marker. A store that refuses markers delays no release.
-    [Test]
-    public async Task Store_FromABackupWithoutTheCopyOfAReleasedFile_IsRolledBack([Values] bool isFull)
-    {
-        var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
-        var (disk, restore) = (site.Disks['a'], BackUpBefore(site, ObjectKind.Data));
-        site.Write(13);
-        var epoch = await FindAsync(site);
-        ulong seq = await site.Volume.CommitAsync(default);
-        await epoch.MarkAsync(seq, default);
-        await new ChangeArchiver(site.Volume, site.Contents.Store, site.Archive, site.Contents, site.Report, site.Time)
-            .ArchiveNowAsync(Fsid, new ChangePositions(), [new ChangedInode(seq, 13)], default);
-        disk.Accepts = key =>
-            isFull && key.Contains("/reached/", StringComparison.Ordinal) ? throw new StoreException("Full.") : true;
-        Assert.That(await site.CommandAsync("release file13"), Is.Zero);
-        Assert.That((await site.Volume.FindInodeAsync(13, default))!.OfflineBlocks, Is.Not.Zero);
-        restore();
-
-        Assert.That(await epoch.FindStoreRollbackAsync(default), isFull ? Is.Null : Is.Not.Null);
     }
 
     [Test]
