@@ -37,7 +37,7 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
         (FileDamage.AttributesLost, "attributes_lost", "owner, permissions, times and size are made up"),
         (FileDamage.XattrsLost, "xattrs_lost", "xattrs and ACLs may be missing or outdated"),
         (FileDamage.EntriesLost, "entries_lost", "directory entries may be missing or outdated"),
-        (FileDamage.NameLost, "name_lost", "a hard link is lost; without any, the file is in lost+found"),
+        (FileDamage.NameLost, "name_lost", "a hard link may be lost; without any, the file is in lost+found"),
         (FileDamage.Recovered, "recovered", "rebuilt from older or corrected blocks; no loss was found"),
     ];
 

@@ -37,7 +37,7 @@ internal static class ContentsCommands
         command.Notes.Add(VersionNote);
         command.Notes.Add(
             "As in Linux scoutfs, an empty range, such as that of an empty file, succeeds with any VERSION.");
-        var (version, offset, length) = AddRange(command, "[default: 0]", "[default: to the end of the file]");
+        var (version, offset, length) = AddRange(command, "[default: 0]", "[default, or 0: to the end of the file]");
         var file = command.AddOperand("FILE", "A file of a mounted volume.");
         command.OnRun(async (parse, console, cancellationToken) =>
         {

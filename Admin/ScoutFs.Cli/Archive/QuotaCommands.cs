@@ -20,7 +20,7 @@ internal static class QuotaCommands
     private const string RuleNote =
         "A rule has the form \"PRIO NAME NAME NAME OP LIMIT FLAG\". The three names, each VALUE,SOURCE,SELECT, "
         + "identify the total (of xattrs tagged totl) that is compared with LIMIT. SOURCE is L for the literal value, "
-        + "or P, U or G for the project, user or group ID of the operation. SELECT is S to match only when that ID "
+        + "or P, U or G for the project, user or group ID of the file. SELECT is S to match only when that ID "
         + "equals VALUE, otherwise -. OP is I for creating inodes or D for writing data. FLAG is C to compare the "
         + "total's count instead of its sum, otherwise -. If several rules match, the highest applies, by PRIO first.";
 
@@ -30,7 +30,7 @@ internal static class QuotaCommands
     public static IEnumerable<Command> Create()
     {
         yield return CreateChange(
-            "quota-add", "Adds a quota rule.", "Deny writes by users whose total 0.UID.0 reaches 1 GiB", true);
+            "quota-add", "Adds a quota rule.", "Deny writes once the owner's total 0.UID.0 reaches 1 GiB", true);
         yield return CreateChange(
             "quota-del", "Deletes a quota rule.", "Give the whole rule, as quota-list prints it", false);
         yield return CreateList();

@@ -56,7 +56,7 @@ internal static class RecallsCommand
                 + "list, including the default scanners. Does not apply to processes outside the daemon's PID "
                 + "namespace.",
         };
-        var off = new Option<bool>("--off") { Description = "Disable recalls for all processes." };
+        var off = new Option<bool>("--off") { Description = "Disable recalls on access for all processes." };
         var on = new Option<bool>("--on")
         {
             Description = "Enable recalls for all processes, except those of the mount option never_recall.",

@@ -67,11 +67,11 @@ internal static class UpCommand
             },
             Notes =
             {
-                "With --nodes, a node that is killed or fails is started again after 5 seconds; one that you unmount "
-                + "is not. Without --nodes, \"up\" exits with status 1 when its node does.",
+                "Of several nodes, one that is killed or fails is started again after 5 seconds; one that you unmount "
+                + "is not. With one node, \"up\" exits when the node does, with status 1 if it has failed.",
                 "A new volume is stored in two sparse image files next to DIR. To remove it, stop \"up\" and delete "
                 + "the images and DIR. Ctrl-C unmounts cleanly and waits while the volume is busy; a second Ctrl-C "
-                + "forces the unmount. After a crash, the next \"up\" recovers the volume automatically.",
+                + "forces the unmount. After a crash, the next \"up\" recovers local images automatically.",
                 "With --archive, the data of released files is only in the directory NAME.archive, next to "
                 + "NAME.meta.img. Keep it as long as the images, and delete it with them.",
             },

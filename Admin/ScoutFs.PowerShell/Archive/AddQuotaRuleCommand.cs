@@ -7,7 +7,7 @@ namespace ScoutFs.PowerShell.Archive;
 [Cmdlet(VerbsCommon.Add, "ScoutFsQuotaRule", SupportsShouldProcess = true)]
 [System.ComponentModel.Description("Adds a quota rule to a volume. To change one, add the new one and remove the old.")]
 [Example("Add-ScoutFsQuotaRule -Priority 7 -Name '1,L,-', '0,U,-', '0,L,-' -Operation Write -Limit 10TB",
-    "Deny writes by users whose total 1.UID.0 reaches 10 TB")]
+    "Deny writes once the owner's total 1.UID.0 reaches 10 TB")]
 public sealed class AddQuotaRuleCommand : QuotaRuleCmdlet
 {
     /// <inheritdoc/>

@@ -6,7 +6,7 @@ namespace ScoutFs.PowerShell.Tapes;
 /// <summary>Disable-ScoutFsTapeDrive.</summary>
 [Cmdlet(VerbsLifecycle.Disable, "ScoutFsTapeDrive", SupportsShouldProcess = true)]
 [OutputType(typeof(TapeResult))]
-[System.ComponentModel.Description("Empties drives, and stops their use on all nodes.")]
+[System.ComponentModel.Description("Stops the use of drives on all nodes, and tries to empty them.")]
 [Example("Get-ScoutFsTapeDrive | Where-Object State -eq failed | Disable-ScoutFsTapeDrive", "Before a repair")]
 public sealed class DisableTapeDriveCommand : TapeCmdlet
 {

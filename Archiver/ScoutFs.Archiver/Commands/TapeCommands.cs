@@ -59,15 +59,19 @@ internal static class TapeCommands
         CreateJob(host,
             "forget", "Gives up lost cartridges, so that their copies count as missing.", ArgumentArity.OneOrMore),
         CreateJob(
-            host, "clean", "Cleans drives with a cartridge whose barcode begins with CLN.", ArgumentArity.ZeroOrMore),
-        CreateJob(host, "disable", "Empties drives, and stops their use on all nodes.", ArgumentArity.OneOrMore),
+            host,
+            "clean",
+            "Cleans drives with a cartridge whose barcode begins with CLN. Without a changer, it clears their alerts.",
+            ArgumentArity.ZeroOrMore),
+        CreateJob(
+            host, "disable", "Stops the use of drives on all nodes, and tries to empty them.", ArgumentArity.OneOrMore),
         CreateJob(host, "enable", "Returns drives to use, and forgets their failures.", ArgumentArity.OneOrMore),
         TapeStateCommands.CreateJobs(host),
         CreateJob(host, "cancel", "Ends jobs that are running.", ArgumentArity.OneOrMore),
         CreateJob(
             host,
             "takeover",
-            "Confirms that unresponsive movers have stopped, so that their drives can be used.",
+            "Confirms that all unresponsive movers have stopped, so that their drives can be used.",
             ArgumentArity.ZeroOrMore,
             ("--force", "Also remove a reservation that is not this store's, which aborts its holder.")),
         CreateJob(host, "upgrade", "Lets an older cache keep an index. Older archivers then refuse it.", null),
@@ -162,7 +166,10 @@ internal static class TapeCommands
             : takesBarcodes ? AddBarcodes(command, count)
             : verb == "cancel" ? command.AddOperand<string[]>("JOB", count, "An ID from \"tape jobs\".")
             : command.AddOperand<string[]>(
-                "DRIVE", count, "As in tape.drives." + (count.MinimumNumberOfValues > 0 ? "" : " [default: all]"));
+                "DRIVE",
+                count,
+                "As in tape.drives."
+                + (count.MinimumNumberOfValues > 0 ? "" : " [default: all enabled ones that the mover reaches]"));
         if (!takesBarcodes)
             ArchiverCommand.ValidatePaths(operands!);
         var option = flag is var (name, help) ? command.AddFlag(name, help) : null;

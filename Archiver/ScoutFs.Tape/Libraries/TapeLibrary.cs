@@ -123,9 +123,20 @@ public sealed class TapeLibrary : IDisposable
     }
 
     /// <summary>Claims one drive. If that is forced, it preempts a reservation that does not name the store.</summary>
-    public Task TakeOverAsync(string drive, bool isForced, CancellationToken end) => FindBay(drive).IsRemote
-        ? Task.CompletedTask
-        : WithDriveAsync("", FindEnabled(drive), Reserving, bay => bay.ClaimAsync(isForced), end);
+    public async Task TakeOverAsync(string drive, bool isForced, CancellationToken end)
+    {
+        if (!FindBay(drive).IsRemote)
+        {
+            await WithDriveAsync("", FindEnabled(drive), Reserving, bay => bay.ClaimAsync(isForced), end);
+        }
+        else if (isForced)
+        {
+            throw new TapeException(
+                TapeFault.Refused,
+                $"The mover's node does not reach the drive {drive}, and cannot remove a reservation from it. Release "
+                + "that with the program that holds it, or with sg_persist on a node that reaches the drive.");
+        }
+    }
 
     /// <summary>Says with which drives other hosts offer to write. An offer counts only for the same serial number.
     /// </summary>

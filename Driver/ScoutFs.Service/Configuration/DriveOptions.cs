@@ -88,14 +88,15 @@ internal static class DriveOptions
             "never_recall", (drive, value) => drive with { NeverRecallingPrograms = value },
             drive => drive.NeverRecallingPrograms, "programs whose reads of offline data fail") with
         {
-            Meaning = "programs whose reads of offline data fail, such as virus scanners; the default applies on "
-                + "Windows",
+            Meaning = "programs whose reads of offline data fail, such as virus scanners, with the exceptions in "
+                + "\"scoutfs recalls --help\"; the default applies on Windows",
             IsChangeable = true,
             IsOfFrontEnd = true,
         },
         List(
             "always_recall", (drive, value) => drive with { AlwaysRecallPrograms = value },
-            drive => drive.AlwaysRecallPrograms, "programs that wait for a recall without a time limit"),
+            drive => drive.AlwaysRecallPrograms,
+            "programs whose opens, reads and writes wait for a recall without a time limit"),
         Switch(
             "wait_volume", (drive, value) => drive with { UsesWaitVolume = value }, drive => drive.UsesWaitVolume,
             "lets opens wait for recalls on a second, hidden volume"),

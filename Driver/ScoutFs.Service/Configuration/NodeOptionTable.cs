@@ -297,7 +297,7 @@ internal static class NodeOptionTable
             "does not discard free blocks; implied by ro and cluster") with { Default = "on for disks" },
         NodeOption.Flag(
             "allow_other", options => options with { AllowsOthers = true }, options => options.AllowsOthers,
-            "allows other users to access the mount"),
+            "allows other users to access the mount; \"scoutfs mount\", \"up\" and mount(8) set it for root"),
         NodeOption.Flag(
             "_netdev", options => options with { NeedsNetwork = true }, options => options.NeedsNetwork,
             "Linux, through mount(8), or as root with umount.fuse.scoutfs installed: marks the mount as "
