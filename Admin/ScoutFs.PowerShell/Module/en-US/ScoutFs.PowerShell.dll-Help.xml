@@ -311,7 +311,7 @@
     <command:returnValues />
     <command:examples>
       <command:example>
-        <maml:title>Example 1: Deny writes by users whose total 1.UID.0 reaches 10 TB</maml:title>
+        <maml:title>Example 1: Deny writes once the owner's total 1.UID.0 reaches 10 TB</maml:title>
         <dev:code>Add-ScoutFsQuotaRule -Priority 7 -Name '1,L,-', '0,U,-', '0,L,-' -Operation Write -Limit 10TB</dev:code>
         <dev:remarks>
           <maml:para />
@@ -1224,13 +1224,13 @@
     <command:details>
       <command:name>Disable-ScoutFsTapeDrive</command:name>
       <maml:description>
-        <maml:para>Empties drives, and stops their use on all nodes.</maml:para>
+        <maml:para>Stops the use of drives on all nodes, and tries to empty them.</maml:para>
       </maml:description>
       <command:verb>Disable</command:verb>
       <command:noun>ScoutFsTapeDrive</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Empties drives, and stops their use on all nodes.</maml:para>
+      <maml:para>Stops the use of drives on all nodes, and tries to empty them.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
