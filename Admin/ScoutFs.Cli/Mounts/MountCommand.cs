@@ -42,9 +42,9 @@ internal static class MountCommand
             {
                 "When linked as /sbin/mount.scoutfs, scoutfs is the helper for mount(8) and /etc/fstab: \"mount -t "
                 + "scoutfs -o metadev_path=/dev/sdb /dev/sdc /mnt/archive\".",
-                "Without -o cluster, the mount fails and names the holder if the volume is in use or was not cleanly "
-                + "unmounted, unless the holder ran on this host and is known to be dead. Use --take-over only if "
-                + "every holder is down. Taking over from a running holder corrupts the volume.",
+                "Without -o cluster, the mount fails if the volume is in use or was not cleanly unmounted, unless the "
+                + "holder ran on this host and is known to be dead. It names the holder if it can. Use --take-over "
+                + "only if every holder is down. Taking over from a running holder corrupts the volume.",
                 "On Windows, if the ScoutFs service is running and you are an elevated administrator, the service "
                 + "starts the node, unless SCOUTFSD, SCOUTFS_VOLUME_IS_COPY or SCOUTFS_ALLOW_NO_FENCING is set. A "
                 + "mount of the service survives logoff, and lasts until \"umount\" or until the service stops. The "

@@ -37,8 +37,10 @@ internal sealed class UpNode(CliConsole console, NodeRequest request) : IDisposa
     /// <exception cref="VolumeException">A check failed before the node was started.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        await NodeStart.PrepareAsync(console, request, cancellationToken);
-        var (process, report) = await NodeStart.RunAsync(console, request, cancellationToken);
+        // The user has confirmed the death of the holders of that moment, not of later ones.
+        var start = _process is null ? request : request with { IsTakeOver = false };
+        await NodeStart.PrepareAsync(console, start, cancellationToken);
+        var (process, report) = await NodeStart.RunAsync(console, start, cancellationToken);
         _client?.Dispose();
         _process?.Dispose();
         _process = process;

@@ -27,7 +27,7 @@ internal static class FileCommands
         host,
         "release",
         "released",
-        "Frees the blocks of files with verified copies, at any age, unless a pin or a setting keeps them online.",
+        "Frees the blocks of archived files that have verified copies, at any age, or says why they stay online.",
         Verb.ReleaseUnpinned,
         FileOperations.MakeReleasingAsync);
 

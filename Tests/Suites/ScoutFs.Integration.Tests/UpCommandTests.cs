@@ -86,29 +86,32 @@ internal sealed class UpCommandTests
     public async Task Up_SeveralNodes_ShareTheVolumeAndComeBackWhenKilled()
     {
         string[] places = [.. Enumerable.Range(1, 3).Select(nr => Path.Combine(MountPoint, $"{nr}"))];
-        var up = CliSession.Start("up", MountPoint, "--nodes", "3", "--size", "4G");
+        var up = CliSession.Start("up", MountPoint, "--nodes", "3", "--size", "4G", "--take-over");
         await up.WaitForAsync("unmounts.");
         for (int i = 0; i < places.Length; i++)
             await File.WriteAllTextAsync(Path.Combine(places[i], $"from{i}"), "dear reader");
         foreach (string place in places)
             Assert.That(Directory.GetFiles(place), Has.Length.EqualTo(3), place);
 
-        using (var client = await NodeAdminClient.FindAsync(places[1], CancellationToken.None))
-        {
-            var status = await client!.GetStatusAsync(CancellationToken.None);
-            using var node = Process.GetProcessById(status.ProcessId);
+        using (var node = Process.GetProcessById(await FindProcessAsync()))
             node.Kill();
-        }
-
         await up.WaitForAsync($"Removed the stale mount at {places[1]}");
         while (MountTable.Find(places[1]) is null)
             await Task.Delay(100);
         Assert.That(await File.ReadAllTextAsync(Path.Combine(places[1], "from0")), Is.EqualTo("dear reader"));
+        string restart = await File.ReadAllTextAsync($"/proc/{await FindProcessAsync()}/cmdline");
+        Assert.That(restart, Does.Contain("--meta").And.Not.Contain("--take-over"));
         up.Interrupt();
         Assert.That(await up.EndAsync(), Is.Zero, up.Text);
         (await CliRun.RunAsync("up", MountPoint, "--nodes", "2")).ExpectFailure(
             "up failed: Invalid argument (22)", "--nodes 3");
         _ = (await CliRun.RunAsync("check", MountPoint + ".meta.img", MountPoint + ".data.img")).Expect(0);
+
+        async Task<int> FindProcessAsync()
+        {
+            using var client = await NodeAdminClient.FindAsync(places[1], CancellationToken.None);
+            return (await client!.GetStatusAsync(CancellationToken.None)).ProcessId;
+        }
     }
 
     // Three random choices are equal less than once in ten million runs.
