@@ -10,8 +10,8 @@ internal sealed class VolumeMountOperands
     public const string MountNote =
         "The command mounts the volume in this process. After a failure or an interrupt, it unmounts cleanly or "
         + "reports that it could not. It recovers a crashed volume if this host can prove that every holder is dead. "
-        + "If the volume is otherwise in use or was not cleanly unmounted, the command fails, and names the holder if it "
-        + "can. Use --take-over only if that holder is down; it recovers what the holder had committed.";
+        + "If the volume is otherwise in use or was not cleanly unmounted, the command fails, and names the holder "
+        + "if it can. Use --take-over only if that holder is down; it recovers what the holder had committed.";
 
     private readonly Argument<string> _meta = CliArguments.Meta();
     private readonly Argument<string> _data = CliArguments.Data();
