@@ -12,7 +12,7 @@ namespace ScoutFs.Archiver.Format;
 /// <remarks>
 /// <para>A change is at least as old as an entry that has its seq. The age of an entry is the sum of the plausible
 /// steps to later entries, so a clock that jumps makes nothing older. Between two entries of one mount, no more time
-/// counts than the host's monotonic clock has measured.</para>
+/// counts than its host's monotonic clock has measured, whatever other mounts have noted in between.</para>
 /// <para>Concurrent writers may lose an entry, and the object may be lost. Either only delays expiry.</para>
 /// </remarks>
 internal sealed class ClockLog(IReadOnlyList<ClockLog.Entry> entries)
@@ -82,7 +82,7 @@ internal sealed class ClockLog(IReadOnlyList<ClockLog.Entry> entries)
     public Task AppendAsync(IObjectStore store, string key, Entry entry, TimeSpan keep, CancellationToken end)
     {
         long step = Entries is [.., var last] ? entry.Time - last.Time : long.MaxValue;
-        return entry.IsCleaning || step < -ToleranceSeconds || step >= IntervalSeconds(keep)
+        return entry.IsCleaning || step >= IntervalSeconds(keep) || FindJump(entry, keep) is not null
             ? With(entry, keep).WriteAsync(store, key, end)
             : Task.CompletedTask;
     }
@@ -96,9 +96,10 @@ internal sealed class ClockLog(IReadOnlyList<ClockLog.Entry> entries)
         return step < -ToleranceSeconds || step > PlausibleSeconds(keep)
             ? $"The clock shows {TextOf(entry.Time)}, but the archiver that ran last saw {TextOf(last.Time)}. Check "
                 + "the clocks of all nodes. This step does not count toward clean.keepDays."
-            : entry.SecondsSince(last) is var passed && step - passed > ToleranceSeconds
-            ? $"The clock shows {TextOf(entry.Time)}, but by this host's uptime it is {TextOf(last.Time + passed)}. "
-                + "Check the clock, unless the host was suspended. The difference does not count toward clean.keepDays."
+            : Entries.LastOrDefault(entry.Follows) is { MountId: not 0 } own
+                && own.Time + entry.Uptime - own.Uptime is var expected && entry.Time > expected + ToleranceSeconds
+            ? $"The clock shows {TextOf(entry.Time)}, but by this host's uptime it is {TextOf(expected)}. Check the "
+                + "clock, unless the host was suspended. The difference does not count toward clean.keepDays."
             : null;
     }
 
@@ -151,6 +152,7 @@ internal sealed class ClockLog(IReadOnlyList<ClockLog.Entry> entries)
         // A period of clock readings counts once, however often clocks have gone back and forth over it.
         var counted = new List<(long From, long To)>();
         var (age, plausible, hasJumped) = (0L, PlausibleSeconds(period), false);
+        long[] elapsed = FindElapsed();
         for (int i = Entries.Count - 1; i > 0; i--)
         {
             (long from, long to) = (Entries[i - 1].Time, Entries[i].Time);
@@ -160,7 +162,7 @@ internal sealed class ClockLog(IReadOnlyList<ClockLog.Entry> entries)
             if (to <= from || (isGap && !countsGaps))
                 continue;
             counted.Add((from, to));
-            long passed = Math.Min(to - from, Entries[i].SecondsSince(Entries[i - 1]));
+            long passed = Math.Min(to - from, elapsed[i] - elapsed[i - 1]);
             age += isGap && !hasJumped ? 0 : Math.Min(passed, plausible);
             hasJumped |= isGap;
             if (age >= period.TotalSeconds)
@@ -168,6 +170,24 @@ internal sealed class ClockLog(IReadOnlyList<ClockLog.Entry> entries)
         }
 
         return null;
+    }
+
+    // For each entry, the sum of the forward steps up to it, without what the uptimes disprove.
+    private long[] FindElapsed()
+    {
+        long[] elapsed = new long[Entries.Count];
+        var latest = new Dictionary<ulong, int>();
+        for (int i = 0; i < Entries.Count; latest[Entries[i].MountId] = i, i++)
+        {
+            elapsed[i] = i == 0 ? 0 : elapsed[i - 1] + Math.Max(Entries[i].Time - Entries[i - 1].Time, 0);
+            if (!latest.TryGetValue(Entries[i].MountId, out int own) || !Entries[i].Follows(Entries[own]))
+                continue;
+            long limit = elapsed[own] + Entries[i].Uptime - Entries[own].Uptime + DriftSeconds;
+            for (int later = i; elapsed[later] > limit; later--)
+                elapsed[later] = limit;
+        }
+
+        return elapsed;
     }
 
     private Task WriteAsync(IObjectStore store, string key, CancellationToken cancellation) => store.WriteTextAsync(
@@ -197,13 +217,7 @@ internal sealed class ClockLog(IReadOnlyList<ClockLog.Entry> entries)
                 Uptime = time.GetTimestamp() / time.TimestampFrequency,
             };
 
-        /// <summary>The step from an earlier entry, without what the clock is known to have gained.</summary>
-        public long SecondsSince(Entry earlier)
-        {
-            long step = Time - earlier.Time, measured = Uptime - earlier.Uptime;
-            return MountId != 0 && MountId == earlier.MountId && measured >= 0 && step > measured + DriftSeconds
-                ? measured
-                : step;
-        }
+        /// <summary>Whether the uptimes measure the time since an earlier entry.</summary>
+        public bool Follows(Entry earlier) => MountId != 0 && MountId == earlier.MountId && Uptime >= earlier.Uptime;
     }
 }

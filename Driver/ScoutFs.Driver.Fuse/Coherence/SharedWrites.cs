@@ -240,7 +240,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
     }
 
     // If the earlier part has a lease, the caller already holds the file's page lock. Without one, another node may
-    // have changed the size. The rest then fails, and the kernel reports a short write.
+    // have changed the file. The rest then fails, and the kernel reports a short write.
     private async ValueTask<Outcome> AppendAsync(
         FuseRequest request, OpenFileState file, WriteCall call, ulong remainingBytes, SplitAppend? earlier)
     {
@@ -256,7 +256,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
                 {
                     (refusal, lease) = await fs.BorrowAsync(file.Ino, LockMode.Write, pages, request.Interrupted);
                     if (refusal == FsError.None && earlier is not null)
-                        refusal = await RequireSizeAsync(file.Ino, earlier.SizeBytes);
+                        refusal = await RequireVersionAsync(file.Ino, earlier.DataVersion);
                 }
 
                 if (refusal != FsError.None)
@@ -271,10 +271,10 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
                         call,
                         wanted.Offset + wanted.Length,
                         remainingBytes - wanted.Length,
-                        outcome.SizeBytes,
+                        outcome.DataVersion,
                         lease);
                     Volatile.Write(ref file.Append, split);
-                    _ = ExpireAsync(file, split);
+                    _ = ExpireAsync(file, split, outcome.SizeBytes);
                 }
 
                 if (outcome.Error != FsError.Offline)
@@ -293,10 +293,10 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         return new Outcome(FsError.Cancelled);
     }
 
-    private async ValueTask<FsError> RequireSizeAsync(ulong ino, ulong sizeBytes)
+    private async ValueTask<FsError> RequireVersionAsync(ulong ino, ulong dataVersion)
     {
         var (error, item) = await fs.GetAttributesAsync(ino, default);
-        return error == FsError.None && item.Size != sizeBytes ? FsError.Stale : error;
+        return error == FsError.None && item.DataVersion != dataVersion ? FsError.Stale : error;
     }
 
     // Cached pages of the range are dropped first, or the kernel would write them back later and undo the write.
@@ -320,7 +320,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
                 request.Interrupted);
             if (error != FsError.None)
                 return outcome.Written > 0 ? outcome : new Outcome(error);
-            outcome = new Outcome(FsError.None, outcome.Written + written, item.Size);
+            outcome = new Outcome(FsError.None, outcome.Written + written, item.Size, item.DataVersion);
         }
 
         if (outcome.SizeBytes == wanted.Offset + wanted.Length || !pages.Sizes.IsUnverified(file.Ino))
@@ -368,7 +368,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         return error;
     }
 
-    private async Task ExpireAsync(OpenFileState file, SplitAppend split)
+    private async Task ExpireAsync(OpenFileState file, SplitAppend split, ulong sizeBytes)
     {
         bool hasLeft = false;
         for (int waitedMs = 0; waitedMs < TimeoutMs && !hasLeft; waitedMs += PollMs)
@@ -384,7 +384,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         if (!ReferenceEquals(Interlocked.CompareExchange(ref file.Append, remaining, split), split))
             return;
         End(file, split.Lease);
-        await notices.OnExtendedAsync(file.Ino, split.SizeBytes);
+        await notices.OnExtendedAsync(file.Ino, sizeBytes);
     }
 
     private void End(OpenFileState file, PageCacheLease? lease)
@@ -394,8 +394,8 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         file.PageLock.Leave();
     }
 
-    // SizeBytes is the size of the file after the write, 0 after an error. Unfinished is the append whose rest has
-    // found no space.
+    // SizeBytes and DataVersion are the file's after the write, 0 after an error. Unfinished is the append whose rest
+    // has found no space.
     private readonly record struct Outcome(
-        FsError Error, int Written = 0, ulong SizeBytes = 0, SplitAppend? Unfinished = null);
+        FsError Error, int Written = 0, ulong SizeBytes = 0, ulong DataVersion = 0, SplitAppend? Unfinished = null);
 }

@@ -8,7 +8,7 @@ namespace ScoutFs.Driver.Fuse.Coherence;
 /// <param name="Call">Its system call.</param>
 /// <param name="NextOffset">Offset that the next request will state.</param>
 /// <param name="RemainingBytes">Bytes of the call that have not arrived yet.</param>
-/// <param name="SizeBytes">Size of the file after the bytes that have.</param>
+/// <param name="DataVersion">The file's data_version after the bytes that have.</param>
 /// <param name="Lease">Keeps other nodes from using the file. Null after a timeout: it holds nothing.</param>
 internal sealed record SplitAppend(
-    uint Thread, WriteCall Call, ulong NextOffset, ulong RemainingBytes, ulong SizeBytes, PageCacheLease? Lease);
+    uint Thread, WriteCall Call, ulong NextOffset, ulong RemainingBytes, ulong DataVersion, PageCacheLease? Lease);

@@ -14,10 +14,10 @@ public sealed class CrossAppendTests : ClusterFixture
 {
     // The caller stalls, because the second half of its buffer maps an offline file.
     [Test]
-    public async Task Append_ThatStalls_IsWholeOrShort([Values] bool isOvertaken)
+    public async Task Append_ThatStalls_IsWholeOrShort([Values("idle", "append", "refill")] string rival)
     {
         const int Mib = 1 << 20;
-        var (here, there, name) = (Roots[0], Roots[1], $"stalled {isOvertaken}");
+        var (here, there, name) = (Roots[0], Roots[1], $"stalled {rival}");
         byte[] data = new byte[Mib];
         data.AsSpan().Fill((byte)'a');
         using OpenFile source = there.Open(name + " source", O_WRONLY | O_CREAT);
@@ -34,14 +34,19 @@ public sealed class CrossAppendTests : ClusterFixture
         long start = 0;
         for (int polls = 0; polls < 1200 && (start = there.Stat(name).Size) == 0; polls++)
             await Task.Delay(50);
-        if (isOvertaken)
-            other.Write("B").Ok();
+        string expected = rival == "idle" ? new('a', 4 * Mib)
+            : rival == "append" ? new string('a', (int)start) + "B"
+            : new('B', (int)start);
+        if (rival == "refill")
+            other.Truncate(0).Ok();
+        if (rival != "idle")
+            other.Write(expected.TrimStart('a')).Ok();
         for (int offset = 2 * Mib; offset < 4 * Mib; offset += Mib)
             source.Stage(offset, data, version).Ok();
 
         Assert.That(start, Is.InRange(1, 2 * Mib));
-        Assert.That((await append).Ok(), Is.EqualTo(isOvertaken ? start : 4 * Mib));
-        Assert.That(there.Read(name), Is.EqualTo(isOvertaken ? new string('a', (int)start) + "B" : new('a', 4 * Mib)));
+        Assert.That((await append).Ok(), Is.EqualTo(rival == "idle" ? 4 * Mib : start));
+        Assert.That(there.Read(name), Is.EqualTo(expected));
     }
 
     [Test]

@@ -88,24 +88,40 @@ internal sealed class WrongClockTests
     }
 
     [Test]
-    public async Task Limit_WithAClockThatGainsADayEachHour_AdvancesOnlyAcrossMounts([Values] bool isRemounted)
+    public async Task Limit_WithAClockThatGainsADayEachHour_AdvancesOnlyAcrossRemounts([Values(1, 2, 3, 40)] int mounts)
     {
+        bool isRemounted = mounts == 40;
         var store = new SimulatedStore();
         string? warning = null;
         for (ulong hour = 1; hour <= 40; hour++)
         {
             var entry = new ClockLog.Entry((long)hour * Day, hour, IsCleaning: true)
             {
-                MountId = isRemounted ? hour : 0xabc,
+                MountId = 0xabc + (hour % (ulong)mounts),
                 Uptime = (long)hour * 3600,
             };
             warning = await ClockLog.NoteAsync(store, Fsid, entry, Keep, None);
         }
 
         var log = await ClockLog.ReadAsync(store, Fsid, None);
-        Assert.That((log.FindLimit(Keep).Seq, log.FindSeenTime() > 0), Is.EqualTo((isRemounted ? 10 : 0, isRemounted)));
+        Assert.That(log.FindLimit(Keep).Seq, Is.EqualTo(isRemounted ? 10 : 0));
         Assert.That(warning, isRemounted ? Is.Null : Does.Contain("uptime"));
         Assert.That(log.FindLastCleaning(long.MaxValue), Is.EqualTo(40));
+    }
+
+    [Test]
+    public void Limit_WithMountsWhoseClocksDiffer_FollowsTheUptimes([Values(-3, 0, 3)] int hours)
+    {
+        var log = new ClockLog(
+        [
+            .. from day in Enumerable.Range(1, 100)
+               select new ClockLog.Entry((day * Day) + (day % 2 * hours * 3600), (ulong)day)
+               {
+                   MountId = 1 + ((ulong)day % 2),
+                   Uptime = day * Day,
+               },
+        ]);
+        Assert.That(log.FindLimit(Keep).Seq, Is.InRange(69, 70));
     }
 
     [Test]
