@@ -14,6 +14,9 @@ namespace ScoutFs.AdminApi;
 /// null status and an error message.</remarks>
 public static class NodeSearch
 {
+    // An overloaded host can keep a healthy node from answering within one timeout.
+    private const int FileSearchAttempts = 6;
+
     /// <summary>Searches for the node of a resolved mount point.</summary>
     /// <returns>Only that node; or all, if it is not among those that respond.</returns>
     public static Task<IReadOnlyList<FoundNode>> OfMountAsync(string mountPoint, CancellationToken cancellationToken) =>
@@ -44,13 +47,24 @@ public static class NodeSearch
             : mount?.Path ?? FoundNode.FindNearest(found, path)?.Node.Status!.MountPoint ?? path;
     }
 
-    /// <summary>Searches for the node whose mount contains a resolved path.</summary>
+    /// <summary>Searches for the node whose mount contains a resolved path. A running node that may serve the path has
+    /// a minute to respond.</summary>
     /// <returns>The candidates for <see cref="FoundNode.FindNearest"/>.</returns>
-    public static Task<IReadOnlyList<FoundNode>> OfFileAsync(string path, CancellationToken cancellationToken) =>
-        SearchAsync(
-            node => IsInnermost(node, path),
-            socket => FindMount(path) is { } mount && MayServe(socket, mount),
-            cancellationToken);
+    public static async Task<IReadOnlyList<FoundNode>> OfFileAsync(string path, CancellationToken cancellationToken)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            var found = await SearchAsync(node => IsInnermost(node, path), MayServePath, cancellationToken);
+            if (attempt == FileSearchAttempts || !found.Any(IsLate))
+                return found;
+        }
+
+        bool MayServePath(string socket) => FindMount(path) is { } mount && MayServe(socket, mount);
+
+        // Windows has no mount table that tells whose path it is.
+        bool IsLate(FoundNode node) => node is { IsUnresponsive: true, IsStopped: false }
+            && (OperatingSystem.IsWindows() || MayServePath(node.SocketPath));
+    }
 
     /// <summary>Asks all nodes, but does not wait for those whose process is stopped.</summary>
     public static Task<IReadOnlyList<FoundNode>> OfRunningAsync(CancellationToken cancellationToken) =>

@@ -1,10 +1,12 @@
 using System;
+using System.Linq;
 using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Liveness;
 using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Runtime.Liveness;
 using ScoutFs.Devices;
 using ScoutFs.Platform.Text;
@@ -26,13 +28,13 @@ internal sealed class VolumeMount : IPathNodes
 {
     private readonly StandaloneNode _node;
     private readonly string _metaPath;
-    private readonly bool _hasWindowsNames;
+    private readonly CliConsole _console;
 
-    private VolumeMount(StandaloneNode node, string metaPath, bool hasWindowsNames)
+    private VolumeMount(StandaloneNode node, string metaPath, CliConsole console)
     {
         _node = node;
         _metaPath = metaPath;
-        _hasWindowsNames = hasWindowsNames;
+        _console = console;
         Paths = new PathLookup(this);
     }
 
@@ -87,7 +89,7 @@ internal sealed class VolumeMount : IPathNodes
         heartbeat.Start(node.Mount, record.Rid, isCluster: false, Environment.MachineName);
         await using (node)
         {
-            var mount = new VolumeMount(node, operands.Meta, console.HasWindowsNames);
+            var mount = new VolumeMount(node, operands.Meta, console);
             try
             {
                 T result = await work(mount);
@@ -160,7 +162,7 @@ internal sealed class VolumeMount : IPathNodes
     /// <summary>Reads the mapping of local names; null if they need none.</summary>
     public async ValueTask<NameMap?> ReadNameMapAsync(CancellationToken cancellationToken)
     {
-        if (!_hasWindowsNames)
+        if (!_console.HasWindowsNames)
             return null;
         var (error, value) = await Fs.GetXattrAsync(FormatConstants.RootIno, WindowsNames.Xattr, cancellationToken);
         if (error == FsError.NoXattr)
@@ -179,6 +181,23 @@ internal sealed class VolumeMount : IPathNodes
             if (error != FsError.NoXattr)
                 Require(error, $"remove the inherited ACL of {shown}");
         }
+    }
+
+    /// <summary>Changes settings of the volume, and restores those that a copy has removed or replaced.</summary>
+    /// <returns>None; NoXattr if it would only remove settings that do not exist.</returns>
+    public async Task<FsError> ChangeSettingsAsync(SettingChange[] changes, CancellationToken cancellationToken)
+    {
+        SettingChange[] all = [];
+        var error = await Fs.Settings.ChangeAsync(
+            old => all = changes.All(one => (one.Value ?? old.Find(one.Name) ?? old.FindBackup(one.Name)) is null)
+                ? []
+                : new SecuritySettings(old).Complete(changes),
+            cancellationToken);
+        if (error != FsError.None)
+            return error;
+        foreach (var restored in all.Skip(changes.Length))
+            _console.Note($"The setting {restored.Name} had been removed or replaced, and was restored.");
+        return all is [] ? FsError.NoXattr : error;
     }
 
     /// <summary>Throws unless an operation succeeded.</summary>

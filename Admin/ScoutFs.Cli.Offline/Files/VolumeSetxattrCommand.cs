@@ -1,10 +1,8 @@
 using System;
 using System.CommandLine;
-using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Quorum;
 using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
@@ -63,12 +61,7 @@ internal static class VolumeSetxattrCommand
                 console,
                 operands.Read(parse),
                 mount => SetAsync(
-                    console,
-                    mount,
-                    parse.GetRequiredValue(path),
-                    parse.GetRequiredValue(name),
-                    bytes,
-                    cancellationToken),
+                    mount, parse.GetRequiredValue(path), parse.GetRequiredValue(name), bytes, cancellationToken),
                 cancellationToken);
         });
         return command;
@@ -91,12 +84,7 @@ internal static class VolumeSetxattrCommand
     }
 
     private static async Task<int> SetAsync(
-        CliConsole console,
-        VolumeMount mount,
-        string path,
-        string name,
-        byte[]? value,
-        CancellationToken cancellationToken)
+        VolumeMount mount, string path, string name, byte[]? value, CancellationToken cancellationToken)
     {
         var found = await mount.FindAsync(path, followsLast: false, cancellationToken);
         string shown = NameText.Printable(found.Path);
@@ -110,7 +98,7 @@ internal static class VolumeSetxattrCommand
 
         byte[] bytes = EntryLocation.Encode(name);
         var error = found.Ino == FormatConstants.RootIno && SettingNames.All.Contains(name)
-            ? await ChangeSettingAsync(console, mount, name, value, cancellationToken)
+            ? await mount.ChangeSettingsAsync([new SettingChange(name, value)], cancellationToken)
             : await mount.Fs.SetXattrAsync(found.Ino, bytes, value, XattrMode.Any, cancellationToken);
         string verb = $"{(value is null ? "remove" : "set")} {name} of {shown}";
         ThrowIfNamed(error);
@@ -134,21 +122,5 @@ internal static class VolumeSetxattrCommand
             if (reason is not null)
                 throw new VolumeException(outcome, $"Cannot {verb}: {reason}.");
         }
-    }
-
-    private static async Task<FsError> ChangeSettingAsync(
-        CliConsole console, VolumeMount mount, string name, byte[]? value, CancellationToken cancellationToken)
-    {
-        SettingChange[] changes = [];
-        var error = await mount.Fs.Settings.ChangeAsync(
-            stored => changes = value is null && (stored.Find(name) ?? stored.FindBackup(name)) is null
-                ? []
-                : new SecuritySettings(stored).Complete([new SettingChange(name, value)]),
-            cancellationToken);
-        if (error != FsError.None)
-            return error;
-        foreach (var restored in changes.Skip(1))
-            console.Note($"The setting {restored.Name} had been removed or replaced, and was restored.");
-        return changes is [] ? FsError.NoXattr : error;
     }
 }

@@ -269,12 +269,8 @@ internal sealed class ClusterSetup(CliConsole console, ClusterHost host, Cluster
                     new(ClusterSettings.XattrName, Encoding.ASCII.GetBytes(settings.ToString())),
                     new(JoinSecret.XattrName, secret.Encrypt(fsid, token)),
                 ];
-                SettingChange[] all = [];
-                var error = await mount.Fs.Settings.ChangeAsync(
-                    old => all = new SecuritySettings(old).Complete(changes), cancellationToken);
+                var error = await mount.ChangeSettingsAsync(changes, cancellationToken);
                 mount.Require(error, "store the cluster's settings");
-                foreach (var restored in all.Skip(changes.Length))
-                    console.Note($"The setting {restored.Name} had been removed or replaced, and was restored.");
                 return true;
             },
             cancellationToken);

@@ -68,8 +68,7 @@ internal sealed class ClockLog(IReadOnlyList<ClockLog.Entry> entries)
         IObjectStore store, ulong fsid, Entry entry, TimeSpan keep, CancellationToken cancellationToken)
     {
         var log = await ReadAsync(store, fsid, cancellationToken);
-        await log.AppendAsync(store, ArchiveKeys.Clock(fsid), entry, keep, cancellationToken);
-        return log.FindJump(entry, keep);
+        return await log.AppendAsync(store, ArchiveKeys.Clock(fsid), entry, keep, cancellationToken);
     }
 
     /// <summary>A time as the commands print and accept it.</summary>
@@ -79,12 +78,15 @@ internal sealed class ClockLog(IReadOnlyList<ClockLog.Entry> entries)
         .ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
     /// <summary>Writes this log with one more entry, under the same condition.</summary>
-    public Task AppendAsync(IObjectStore store, string key, Entry entry, TimeSpan keep, CancellationToken end)
+    /// <returns>The warning of <see cref="FindJump"/>.</returns>
+    public async Task<string?> AppendAsync(
+        IObjectStore store, string key, Entry entry, TimeSpan keep, CancellationToken end)
     {
         long step = Entries is [.., var last] ? entry.Time - last.Time : long.MaxValue;
-        return entry.IsCleaning || step >= IntervalSeconds(keep) || FindJump(entry, keep) is not null
-            ? With(entry, keep).WriteAsync(store, key, end)
-            : Task.CompletedTask;
+        string? jump = FindJump(entry, keep);
+        if (entry.IsCleaning || step >= IntervalSeconds(keep) || jump is not null)
+            await With(entry, keep).WriteAsync(store, key, end);
+        return jump;
     }
 
     /// <summary>A warning if the step from the last entry to another is not plausible.</summary>

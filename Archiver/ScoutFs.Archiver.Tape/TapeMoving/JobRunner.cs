@@ -139,7 +139,7 @@ internal sealed class JobRunner(
             case { Verb: "clean", Subjects: [] }:
                 return [.. ListEnabled().Where(pool.Library.Reaches).Union(pool.Library.DirtyDrives)];
             case { Verb: "takeover", Subjects: [] }:
-                return ListEnabled();
+                return ListEnabled().FindAll(drive => !job.HasFlag || !pool.Library.IsRemote(drive));
             case { Verb: "scan", Subjects: [] }:
                 return present is [] ? throw TapePool.Refusal("There is no cartridge to scan. Insert one.") : present;
             case { Verb: "recover" }:

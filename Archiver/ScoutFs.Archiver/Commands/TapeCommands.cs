@@ -168,8 +168,9 @@ internal static class TapeCommands
             : command.AddOperand<string[]>(
                 "DRIVE",
                 count,
-                "As in tape.drives."
-                + (count.MinimumNumberOfValues > 0 ? "" : " [default: all enabled ones that the mover reaches]"));
+                "As in tape.drives." + (count.MinimumNumberOfValues > 0 ? ""
+                    : verb == "takeover" ? " [default: all enabled ones; --force omits those of other nodes]"
+                    : " [default: all enabled ones that the mover reaches]"));
         if (!takesBarcodes)
             ArchiverCommand.ValidatePaths(operands!);
         var option = flag is var (name, help) ? command.AddFlag(name, help) : null;

@@ -221,7 +221,7 @@ internal sealed class RuleRetention(
         var log = await ClockLog.ReadAsync(store, key, cancellationToken);
         var limit = log.With(entry, keep).FindLimit(keep);
         _limits[days] = TrustsClock ? limit with { Seq = ulong.MaxValue } : limit;
-        await log.AppendAsync(store, key, entry, keep, cancellationToken);
+        _ = await log.AppendAsync(store, key, entry, keep, cancellationToken);
     }
 
     private async Task<List<string?>> ListPathsAsync(InodeRecord record, VolumePolicy policy, CancellationToken end)

@@ -125,7 +125,7 @@ public sealed class TapeLibrary : IDisposable
     /// <summary>Claims one drive. If that is forced, it preempts a reservation that does not name the store.</summary>
     public async Task TakeOverAsync(string drive, bool isForced, CancellationToken end)
     {
-        if (!FindBay(drive).IsRemote)
+        if (!IsRemote(drive))
         {
             await WithDriveAsync("", FindEnabled(drive), Reserving, bay => bay.ClaimAsync(isForced), end);
         }
@@ -204,6 +204,9 @@ public sealed class TapeLibrary : IDisposable
 
     /// <summary>Whether this host can open a drive, as far as is known.</summary>
     public bool Reaches(string drive) => !FindBay(drive).IsUnreachable;
+
+    /// <summary>Whether only other hosts reach a drive.</summary>
+    public bool IsRemote(string drive) => FindBay(drive).IsRemote;
 
     /// <summary>Names the protections that a drive lacks; null: none.</summary>
     public string? FindWeakness(string drive) => FindBay(drive).Weakness;

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.IO;
 using System.Linq;
+using System.Net.Sockets;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
@@ -12,7 +13,7 @@ using ScoutFs.Integration.Tests.Devices;
 
 namespace ScoutFs.Integration.Tests;
 
-/// <summary>A stopped daemon holds up only the commands for its own mount.</summary>
+/// <summary>A stopped or slow daemon holds up only the commands for its own mount.</summary>
 [NonParallelizable]
 [Platform("Linux")]
 internal sealed class StoppedNodeTests
@@ -72,6 +73,39 @@ internal sealed class StoppedNodeTests
             _ = (await CliRun.RunAsync("umount", paused)).Expect(0);
             CliSession.DeleteLog(paused);
             CliSession.DeleteLog(healthy);
+        }
+    }
+
+    [Test]
+    public async Task OfFile_WhenItsNodeMissesOneTimeout_FindsIt()
+    {
+        TestDisk.RequireRoot();
+        if (FuseSupport.FindFault() is { } fault)
+            Assert.Ignore(fault);
+        using var images = await CliImages.FormattedAsync();
+        string mount = Directory.CreateDirectory(images.InDirectory("mnt")).FullName;
+        _ = (await CliRun.RunAsync("mount", images.Meta, images.Data, mount)).Expect(0);
+        try
+        {
+            // A listener that never answers takes the place of the node's socket for less than one timeout.
+            string socket = (await NodeSearch.OfMountAsync(mount, None)).Single().SocketPath;
+            string silentPath = socket + ".new", realPath = socket + ".old";
+            using var silent = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+            silent.Bind(new UnixDomainSocketEndPoint(silentPath));
+            silent.Listen();
+            File.Replace(silentPath, socket, realPath);
+            var search = NodeSearch.OfFileAsync(Path.Combine(mount, "file"), None);
+            await Task.Delay(TimeSpan.FromSeconds(5));
+            bool hasWaited = !search.IsCompleted;
+            File.Move(realPath, socket, overwrite: true);
+
+            Assert.That((await search).Select(node => node.Status?.MountPoint), Is.EqualTo([mount]));
+            Assert.That(hasWaited);
+        }
+        finally
+        {
+            _ = (await CliRun.RunAsync("umount", mount)).Expect(0);
+            CliSession.DeleteLog(mount);
         }
     }
 

@@ -104,6 +104,7 @@ internal sealed class WriterCases(TapeAdministrator admin) : TapeHistory(admin)
         _ = await ExpectAsync(0, "release ~");
         _ = await ExpectAsync(0, "recall ~");
         _ = await ExpectAsync(1, $"tape takeover --force {Room.Drives[3].Path}", "does not reach");
+        _ = await ExpectAsync(0, "tape takeover --force");
 
         var cleaner = Admin.Buy(Cache, "CLN001L1");
         cleaner.CleaningsLeft = 5;
