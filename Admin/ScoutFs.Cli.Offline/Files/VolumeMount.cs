@@ -189,15 +189,16 @@ internal sealed class VolumeMount : IPathNodes
     {
         SettingChange[] all = [];
         var error = await Fs.Settings.ChangeAsync(
-            old => all = changes.All(one => (one.Value ?? old.Find(one.Name) ?? old.FindBackup(one.Name)) is null)
-                ? []
-                : new SecuritySettings(old).Complete(changes),
+            old => all = changes.All(one => IsMissing(old, one)) ? [] : new SecuritySettings(old).Complete(changes),
             cancellationToken);
         if (error != FsError.None)
             return error;
         foreach (var restored in all.Skip(changes.Length))
             _console.Note($"The setting {restored.Name} had been removed or replaced, and was restored.");
         return all is [] ? FsError.NoXattr : error;
+
+        static bool IsMissing(StoredSettings stored, SettingChange change) =>
+            change.Value is null && (stored.Find(change.Name) ?? stored.FindBackup(change.Name)) is null;
     }
 
     /// <summary>Throws unless an operation succeeded.</summary>
