@@ -23,9 +23,9 @@ internal static class CleanCommand
         var command = new ArchiverCommand(
             host,
             "clean",
-            "Deletes the copies of data that was deleted or overwritten before the retention period, unless a rule, "
-            + "a restore or another volume keeps them. Data in a container stays until that is repacked or deleted, "
-            + "and data on tape until the cartridge is reused. \"run\" cleans automatically every clean.everyHours.");
+            "Deletes the expired copies of deleted or overwritten data. A rule, a restore or another volume can keep "
+            + "them beyond the retention period. Data in a container stays until that is repacked or deleted, and "
+            + "data on tape until the cartridge is reused. \"run\" cleans too; see clean.everyHours.");
         _ = command.AddConfig();
         var dryRun = command.AddFlag("--dry-run", "List what would be deleted, but delete nothing.");
         var list = command.AddFlag("--list", "List what is deleted.");
@@ -39,7 +39,9 @@ internal static class CleanCommand
             + "without a record. An interrupted sweep of a large catalogue is resumed, except with --shorten or "
             + "--trust-clock.");
         var surplus = command.AddFlag(
-            "--drop-surplus", "Also delete copies from stores that their rule no longer names, if all others count.");
+            "--drop-surplus",
+            "Also delete copies from further stores that their rule no longer names, if all others count and no "
+            + "needed copy shares their container.");
         var shorten = command.AddValue<string[]>(
             "--shorten", "RULE", "Apply the shorter --keep, or the removal, of this rule to earlier versions.");
         return command.WithSession(async (session, parse, cancellationToken) =>

@@ -18,7 +18,7 @@ internal static class FileCommands
             host,
             "archive",
             "archived",
-            "Copies files now, unless they are excluded, to all stores that their rules allow.",
+            "Copies files now, unless they are excluded or marked as damaged, to all stores that their rules allow.",
             verb: null,
             FileOperations.MakeArchivingAsync);
 
@@ -87,7 +87,7 @@ internal static class FileCommands
         var paths = command.AddPaths(
             ArgumentArity.OneOrMore, "Files of the volume. A directory stands for all files below it.");
         var noWait = verb == Verb.Recall
-            ? command.AddFlag("--no-wait", "Leave the work to the running archiver, and return immediately.")
+            ? command.AddFlag("--no-wait", "Leave the work to the running archiver, and do not wait for the data.")
             : null;
         var copy = name == "release"
             ? command.AddFlag("--copy", "Run \"archive\" on the files first. Only for administrators.")

@@ -29,7 +29,7 @@ internal static class HistoryCommand
         var command = new ArchiverCommand(
             host,
             "history",
-            "Lists the recalls, releases, restores and administrative commands of all nodes, or sums them. Exits with "
+            "Lists the recalls, releases, restores and commands in the journal of all nodes, or sums them. Exits with "
             + "status 1 if a part of the journal cannot be read.");
         var path = command.AddOperand<string?>(
             "FILE", ArgumentArity.ZeroOrOne, "Only this file, or the files below this directory. It need not exist.");

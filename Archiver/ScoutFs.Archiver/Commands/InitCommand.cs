@@ -63,7 +63,7 @@ internal static class InitCommand
             "STORE",
             "Reinitialize a store that is empty because it was replaced. It is filled from the others.");
         var abandon = command.AddValue<string[]>(
-            "--abandon", "STORE", "Remove a lost store, and give up the files and versions that only it has.");
+            "--abandon", "STORE", "Give up a removed or replaced store, and the files and versions that only it has.");
         var takeOver = command.AddFlag(
             "--take-over", "Archive a volume that belongs to another archive. Its offline files still need that one.");
         var config = command.AddConfig();

@@ -44,7 +44,8 @@ internal static class OwnershipCommands
             "retire",
             "Declares that another volume of the archive no longer exists: a clone, a drill, or the predecessor of a "
             + "rebuild or rollback. After the retention period and the longest --keep of any rule, its history "
-            + "expires. Cleaning deletes its copies, except those that a remaining volume may use.");
+            + "expires, unless it is still needed. Cleaning deletes its copies, except those that a remaining "
+            + "volume may use.");
         var fsid = command.AddOperand<string?>(
             "FSID",
             ArgumentArity.ZeroOrOne,

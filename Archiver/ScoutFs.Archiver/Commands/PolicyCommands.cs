@@ -37,7 +37,11 @@ internal static class PolicyCommands
 
     private static Command CreateList(ArchiverHost host)
     {
-        var command = new ArchiverCommand(host, "list", "Lists the rules. Exits with status 1 if one has no effect.");
+        var command = new ArchiverCommand(
+            host,
+            "list",
+            "Lists the rules. Exits with status 1 if one lacks its folder, conflicts with the configuration or is not "
+            + "understood.");
         _ = command.AddConfig();
         var json = command.AddFlag("--json", "Print a JSON object for each rule, one per line.");
         return command.WithSession(async (session, parse, end) =>
@@ -74,7 +78,8 @@ internal static class PolicyCommands
             "WHEN",
             "never, when-full, or an age such as 12h or 30d: a file is due for release so long after its last "
             + "recorded use, however full the volume is.");
-        var copy = command.AddValue<string?>("--copy", "yes|no", "Whether the data of the files is archived.");
+        var copy = command.AddValue<string?>(
+            "--copy", "yes|no", "Whether the data of the files is archived; yes does not override archive.exclude.");
         _ = copy.AcceptOnlyFromAmong("yes", "no");
         var stores = command.AddValue<string?>(
             "--stores", "NAMES", "The stores that get copies, separated by commas, or all. The first store gets all.");

@@ -50,7 +50,7 @@ internal static class QuotaCommands
             host,
             "set",
             "Sets a quota. Writes fail with EDQUOT soon after the counted files, online or released, have reached it. "
-            + "It does not limit recalls and restores.");
+            + "It does not limit recalls, restores and writes through mappings.");
         var size = command.AddOperand<string>("SIZE", ArgumentArity.ExactlyOne, "The limit, such as 500G.");
         var findSubject = AddSubject(command);
         var json = command.AddFlag("--json", JsonHelp);

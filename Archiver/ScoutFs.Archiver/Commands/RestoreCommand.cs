@@ -27,10 +27,11 @@ internal static class RestoreCommand
         var at = command.AddOption(TimeOption.Create(
             "The newest state archived up to a time, such as 2026-05-01T12:00Z. [default: the newest]"));
         var version = command.AddValue<string?>("--version", "VERSION", "A version as \"versions\" lists it.");
-        var all = command.AddFlag("--all", "Also restore what was deleted from a directory earlier.");
+        var all = command.AddFlag(
+            "--all", "Also restore what was deleted from a directory earlier, unless its name was used again.");
         var missing = command.AddFlag("--missing", "Restore only what an existing directory lacks.");
         var offline = command.AddFlag("--offline", "Do not recall the data.");
-        var dryRun = command.AddFlag("--dry-run", "Only print what would be restored.");
+        var dryRun = command.AddFlag("--dry-run", "Print what would be restored, but restore nothing.");
         var from = command.AddOption(HistorySearch.FromOption());
         _ = command.AddConfig();
         var json = command.AddFlag("--json", FileOutput.JsonHelp);

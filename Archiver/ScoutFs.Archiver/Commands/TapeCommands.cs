@@ -105,7 +105,9 @@ internal static class TapeCommands
     public static Argument<string[]> AddBarcodes(ArchiverCommand command, ArgumentArity arity)
     {
         var barcodes = command.AddOperand<string[]>(
-            "BARCODE", arity, arity.MinimumNumberOfValues > 0 ? "A cartridge." : "A cartridge. [default: all]");
+            "BARCODE",
+            arity,
+            arity.MinimumNumberOfValues > 0 ? "A cartridge." : "A cartridge. [default: all in slots and drives]");
         barcodes.Validators.Add(ValidateBarcodes);
         return barcodes;
     }
@@ -170,7 +172,7 @@ internal static class TapeCommands
                 count,
                 "As in tape.drives." + (count.MinimumNumberOfValues > 0 ? ""
                     : verb == "takeover" ? " [default: all enabled ones; --force omits those of other nodes]"
-                    : " [default: all enabled ones that the mover reaches]"));
+                    : " [default: all enabled ones that the mover reaches or that ask for cleaning]"));
         if (!takesBarcodes)
             ArchiverCommand.ValidatePaths(operands!);
         var option = flag is var (name, help) ? command.AddFlag(name, help) : null;

@@ -30,7 +30,8 @@ internal static class UsageCommand
             "usage",
             "Sums the files and bytes of the volume by folder, owner, state or store, without walking the tree. It "
             + "says if changes are not counted yet.");
-        var path = command.AddOperand<string?>("DIRECTORY", ArgumentArity.ZeroOrOne, "Only the files below it.");
+        var path = command.AddOperand<string?>(
+            "DIRECTORY", ArgumentArity.ZeroOrOne, "Only the files below it. A hard-linked file counts in one folder.");
         var by = command.AddValue<string?>("--by", "KEY", "folder, owner, state or store. [default: folder]");
         _ = by.AcceptOnlyFromAmong("folder", "owner", "state", "store");
         var depth = command.AddValue<int?>(

@@ -23,7 +23,8 @@ internal static class VersionsCommand
             ArgumentArity.OneOrMore,
             "Paths of the volume, which need not exist. A directory stands for all files below it.");
         var deleted = command.AddFlag("--deleted", "List only deleted files, and by when they were deleted.");
-        var shallow = command.AddFlag("--no-recurse", "Of a directory, list only its own entries.");
+        var shallow = command.AddFlag(
+            "--no-recurse", "Of a directory, list only its own entries. Only for administrators.");
         _ = command.AddConfig();
         var from = command.AddOption(HistorySearch.FromOption());
         var json = command.AddFlag("--json", "Print a JSON object for each version, one per line.");

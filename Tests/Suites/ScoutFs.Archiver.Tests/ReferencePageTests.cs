@@ -76,8 +76,8 @@ internal sealed partial class ReferencePageTests
         ("archive.readBack", "Reads and verifies each new copy before it is recorded, unless the store makes it "
             + "[cold](archiver-behavior.md#cold-storage) immediately.", null),
         ("release.startPercent", "Usage of the data device at which releasing starts.", null),
-        ("release.stopPercent", "Usage at which releasing for space stops, unless a waiting call needs more; at most "
-            + "`startPercent`.", null),
+        ("release.stopPercent", "Usage at which [releasing](archiver-behavior.md#releasing) for space stops, unless "
+            + "a waiting call needs more; at most `startPercent`.", null),
         ("release.emergencyPercent", "From this usage, or while a call waits for space, a release ignores "
             + "`minAgeHours` if it finds no other file. 0: never.", null),
         ("release.minAgeHours", "Files whose [last use](archiver-behavior.md#releasing) is more recent stay online, "
@@ -87,12 +87,12 @@ internal sealed partial class ReferencePageTests
         ("release.keepFirst", "This much at the start of each file stays online, such as `128K`.", null),
         ("release.order", "Which files are released first: the least recently used, or the largest.", null),
         ("release.copies", "Number of stores that must have a verified copy before a release, or `all` that "
-            + "the file's rule allows. `compare --restore` needs only one.", null),
+            + "the file's rule allows. `compare --restore` needs only one, and `scoutfs release` none.", null),
         ("release.stores", "Names of stores that must be among them.", null),
-        ("release.linuxReadersServed", "Releases files even if kernel-module nodes run no forwarder. Set it only if "
-            + "another agent stages files for those nodes.", null),
+        ("release.linuxReadersServed", "Releases files even if kernel-module nodes run no forwarder, which `status` "
+            + "then omits. Set it only if another agent stages files for those nodes.", null),
         ("policies[].path", "Directory that the policy applies to, from the root of the volume.", "required"),
-        ("policies[].release", "`false` keeps the files below the directory online, unless a more specific policy or "
+        ("policies[].release", "`false` prevents releases below the directory, unless a more specific policy or "
             + "rule overrides it. `compare --restore` and the low-level `scoutfs release` ignore it.", "inherited"),
         ("policies[].copies", "Overrides `release.copies`.", "inherited"),
         ("policies[].stores", "Overrides `release.stores`.", "inherited"),
@@ -102,14 +102,16 @@ internal sealed partial class ReferencePageTests
         ("recall.parallel", "Number of concurrent recalls. Unless it is set, it grows with the latency for commands "
             + "and folder readahead.", null),
         ("recall.perProgram", "Number of concurrent recalls for one application.", null),
-        ("recall.first", "Names of applications on this node that are served before all others.", null),
-        ("recall.last", "Names of applications on this node that are served after all others.", null),
-        ("scrub.everyHours", "Interval between the starts of background [scrubs](archiver-behavior.md#scrub), "
+        ("recall.first", "Names of applications on this node whose queued recalls start first.", null),
+        ("recall.last", "Names of applications on this node whose queued recalls start last. They get no "
+            + "[folder readahead](archiver-behavior.md#reading-a-folder).", null),
+        ("scrub.everyHours", "Least time between the starts of background [scrubs](archiver-behavior.md#scrub), "
             + "which verify the copies. 0: never.", null),
-        ("scrub.bandwidth", "Bytes per second that each archiver's scrub reads from all stores and the volume "
-            + "together. 0: unlimited.", null),
+        ("scrub.bandwidth", "Bytes of file data per second that each archiver's scrub verifies in all stores and the "
+            + "volume together. 0: unlimited.", null),
         ("scrub.online", "The scrub also compares online files with the checksums of their copies.", null),
-        ("clean.everyHours", "Interval at which `run` deletes expired copies. 0: never.", null),
+        ("clean.everyHours", "Interval at which `run` deletes expired copies; at most an hour after a failure, or "
+            + "while the first store is full. 0: never.", null),
         ("clean.keepDays", "The least time that recorded copies of deleted or overwritten data stay. The first value "
             + "can replace the default; then the "
             + "[longest](../how-to/run-the-archiver.md#change-the-retention) applies. "
@@ -195,7 +197,7 @@ internal sealed partial class ReferencePageTests
             null),
         ($"{group}.tape.cacheSize", "File data in the cache above which data that is on tape is evicted.", "`1T`"),
         ($"{group}.tape.delaySeconds", "Longest time that data waits for more before a write to tape.", "`900`"),
-        ($"{group}.tape.maxWriters", "The most drives that write at a time. The others stay free.", "all"),
+        ($"{group}.tape.maxWriters", "The most drives that a flush uses at a time.", "all"),
         ($"{group}.tape.verifyDays", "How often `run` verifies the trusted cartridges in a changer, except the only "
             + "open one; 0: never.", "`365`"),
         ($"{group}.tape.scratch", "Patterns of barcodes, such as `A*`. The mover labels such a cartridge when it needs "
