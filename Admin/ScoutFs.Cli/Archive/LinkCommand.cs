@@ -23,7 +23,7 @@ internal static class LinkCommand
             Examples = { new("link /mnt/archive/film /mnt/archive/2026/film", "The same file in two directories") },
             Notes =
             {
-                "All links share the same file data, which is freed when the last link is removed.",
+                "All links share the same file data.",
             },
         };
         command.Add(file);

@@ -39,7 +39,7 @@ internal static class RecallsCommand
         var ask = new Option<bool>("--ask")
         {
             Description = "Request a recall of whole files. The request remains until they are online, the recall "
-                + "fails or the volume is unmounted.",
+                + "fails or the daemon exits.",
         };
         var wait = new Option<bool>("--wait") { Description = "With --ask: wait until the files are online." };
         var fail = new Option<string?>("--fail")
@@ -56,7 +56,10 @@ internal static class RecallsCommand
                 + "list, including the default scanners. Does not apply to processes outside the daemon's PID "
                 + "namespace.",
         };
-        var off = new Option<bool>("--off") { Description = "Disable recalls on access for all processes." };
+        var off = new Option<bool>("--off")
+        {
+            Description = "Disable recalls on access. On Linux, a store to a mapped page can still recall.",
+        };
         var on = new Option<bool>("--on")
         {
             Description = "Enable recalls for all processes, except those of the mount option never_recall.",
@@ -74,10 +77,10 @@ internal static class RecallsCommand
             },
             Notes =
             {
-                "Root sees all volumes; other users see their own. Each node lists only its local processes.",
+                "It sees the same volumes as \"scoutfs status\". Each node lists only its local processes.",
                 "Users who do not see a volume can still --ask for the files that they may read. Their requests last "
                 + "while scoutfs-archiver runs. On Windows, and without that archiver, they always wait.",
-                "--never, --off and --on apply to this mount until it is unmounted; the mount options recall and "
+                "--never, --off and --on apply to this mount until its daemon exits; the mount options recall and "
                 + "never_recall set the same at mount time. Processes that are already blocked keep waiting.",
             },
         };

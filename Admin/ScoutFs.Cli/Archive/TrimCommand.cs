@@ -52,8 +52,8 @@ internal sealed class TrimCommand(
             {
                 "File data, data versions and timestamps do not change, and the files may be in use. After an "
                 + "interruption, run it again.",
-                "Space that fallocate(2) has reserved stays, unless it directly follows the file's last written block "
-                + "and is no larger than the file, nor than 8 MiB or a higher data_prealloc_blocks.",
+                "Space that fallocate(2) has reserved stays, unless it directly follows the last written or offline "
+                + "block and is no larger than the file, nor than 8 MiB or a higher data_prealloc_blocks.",
                 "It continues after a corrupt file or directory. The exit status is then 1.",
             },
         };

@@ -43,7 +43,8 @@ internal static class StatusCommand
             Notes =
             {
                 "Root sees the volumes of all users. On Windows, an elevated administrator sees those of the service "
-                + "and of all elevated administrators. Other users see only their own.",
+                + "and of all elevated administrators. Other users see only their own. It omits kernel-module mounts, "
+                + "and can miss a node with a custom socket directory.",
                 "The exit code is 1 if DIR is in no mounted volume, or if a node does not respond. An isolated volume "
                 + "counts as mounted, and its state shows the isolation.",
             },

@@ -66,7 +66,7 @@ internal static class SetupCommand
             Notes =
             {
                 "Requires administrator privileges.",
-                "--stop-service fails if the service has stopped, but a volume was not unmounted cleanly.",
+                "--stop-service fails if it stops the service and a volume is not unmounted cleanly.",
                 "--configuration and --restart-service also secure the service's folder: whatever other users could "
                 + "have written there is renamed to NAME.untrusted-ID.",
             },

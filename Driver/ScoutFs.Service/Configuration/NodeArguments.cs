@@ -76,7 +76,7 @@ internal sealed class NodeArguments
 
     private readonly Option<bool> _service = new("--service")
     {
-        Description = "Keeps all configured volumes mounted, each in its own process.",
+        Description = "Mounts and supervises all configured volumes, each in its own process.",
     };
 
     private readonly Option<int?> _readyFd = new("--ready-fd")
