@@ -66,7 +66,8 @@ internal static class ClusterChangeCommands
                 Examples = { new("cluster set-fence /mnt/archive program", "Use /etc/scoutfs/fence from now on") },
                 Notes =
                 {
-                    "First install the program or the Redfish file at its default path on every host.",
+                    "First install the program or the Redfish file at its default path on every host. A change from "
+                        + "scsi is refused.",
                     UnreachedNodes,
                 },
             },
@@ -107,7 +108,11 @@ internal static class ClusterChangeCommands
             {
                 Options = { meta, data },
                 Examples = { new("cluster grow /mnt/archive", "Use all of both devices") },
-                Notes = { "With only one size, the other device stays unchanged. A volume cannot shrink." },
+                Notes =
+                {
+                    "With only one size, the other device stays unchanged. A volume cannot shrink. Unmount "
+                        + "kernel-module nodes first.",
+                },
             },
             parse => new() { Kind = ChangeKind.Grow, MetaBytes = Get(parse, meta), DataBytes = Get(parse, data) });
 
@@ -141,7 +146,11 @@ internal static class ClusterChangeCommands
             {
                 Options = { timeout },
                 Examples = { new("cluster freeze /mnt/archive", "Then take the snapshots, and thaw") },
-                Notes = { "The line that starts with \"ID: \" has the ID for \"cluster thaw --id\"." },
+                Notes =
+                {
+                    "The line that starts with \"ID: \" has the ID for \"cluster thaw --id\". Unmount kernel-module "
+                        + "nodes first.",
+                },
             },
             parse => parse.GetValue(timeout) is { } seconds
                 ? new() { Kind = ChangeKind.Freeze, TimeoutS = uint.CreateSaturating(seconds) }
@@ -194,7 +203,7 @@ internal static class ClusterChangeCommands
         CliCommand command, Func<ParseResult, ClusterChange> read, Argument<string>? subject = null)
     {
         var directory = new Argument<string>("DIR") { Description = "Mount point of the volume on this host." };
-        var dry = new Option<bool>("--dry-run") { Description = "Check all nodes, and change nothing." };
+        var dry = new Option<bool>("--dry-run") { Description = "Run the checks, and change nothing." };
         command.IsTextOnly = true;
         command.Add(dry);
         command.Add(directory);

@@ -93,7 +93,7 @@ internal sealed class ClusterSetupCommands
         _ = fence.AcceptOnlyFromAmong("scsi", "redfish", "program", "confirm");
         var force = new Option<bool>("--force", "-f")
         {
-            Description = "Erase what the devices hold, unless a node is found to use them, they include the "
+            Description = "Erase what the devices hold, unless they are found in use, they include the "
                 + "metadata of a volume that was not cleanly unmounted, or this host keeps their volume's join token. "
                 + "\"scoutfs mkfs --force\" erases the last two.",
         };

@@ -40,8 +40,8 @@ internal static class FenceCommand
             {
                 "Confirming a mount that is still running corrupts the volume. Power off its host first. Mounts that "
                 + "were fenced automatically (mount option \"fence\") need no confirmation.",
-                "Confirm once, on any node. A mount that is in contact with this node or the leader is refused, and "
-                + "so is every confirmation under a kernel-module leader.",
+                "Confirm once, on any node. The node refuses if the mount is in contact with it or with the leader "
+                + "that it follows, or if that leader runs the kernel module.",
             },
         };
         command.Add(directory);

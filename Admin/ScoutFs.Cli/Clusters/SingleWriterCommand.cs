@@ -34,7 +34,7 @@ internal static class SingleWriterCommand
             Notes =
             {
                 "Byte-range locks on Windows apply within one node, so two nodes would corrupt a database. While a "
-                + "Windows node has a file with a listed name open for writing, such an open on another Windows node "
+                + "Windows node has a file open for writing by a listed name, such an open on another Windows node "
                 + "fails with a sharing violation. The default list has the files of common databases.",
                 "A pattern is a file name in which * matches any text and ? one character. Case is ignored. The list "
                 + "is stored in the volume and applies to the next open on every Windows node.",
