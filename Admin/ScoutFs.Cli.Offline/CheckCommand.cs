@@ -33,7 +33,7 @@ internal static class CheckCommand
         };
         var findings = new Option<int>("--max-findings")
         {
-            Description = "Maximum findings shown per invariant, 1 to 1000000. All findings are counted.",
+            Description = "Maximum findings shown per invariant, 1 to 1000000.",
             DefaultValueFactory = _ => 100,
         };
         RequireRange(cache, MinCacheMib, MaxCacheMib);

@@ -46,7 +46,8 @@ internal static class MetadumpCommand
                 "\"scoutfs volume unpack\" restores a dump to sparse images. The copy has its own fsid, uuid and mount "
                 + "IDs, and its quorum slots and mounts have loopback addresses, so it cannot be mistaken for the "
                 + "volume or reach its nodes.",
-                "The command fails if the volume changes during the dump. Unmount it, or dump a snapshot.",
+                "The command fails if both super blocks are corrupt, or if the volume changes during the dump. "
+                + "Unmount it, or dump a snapshot.",
                 "An obfuscated dump still shows the directory tree, sizes, times, owners, ACLs, totals and the lengths "
                 + "of names. It omits corrupt blocks, because names cannot be found in them. A plain dump keeps those "
                 + "that have a header of this volume, with any file data that a faulty disk wrote into them.",
