@@ -11,7 +11,7 @@ namespace ScoutFs.PowerShell.Volumes;
 [OutputType(typeof(FileInfo))]
 [System.ComponentModel.Description(
     "Writes diagnostics of a mounted volume to a JSON file: state, options, unresponsive nodes, space, allocators "
-    + "and all counters. It contains no file names.")]
+    + "and all counters. Its status message can name a file.")]
 [Example("Export-ScoutFsDiagnostic report.json", "Create a file to attach to a bug report")]
 public sealed class ExportDiagnosticCommand : VolumeCmdlet
 {
