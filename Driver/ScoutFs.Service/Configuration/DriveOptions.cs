@@ -44,7 +44,7 @@ internal static class DriveOptions
             "mounts as the network share \\\\scoutfs\\NAME, where Explorer does not read files for thumbnails"),
         Switch(
             "kernel_cache", (drive, value) => drive with { IsCached = value }, drive => drive.IsCached,
-            "caches file data in the system cache; recent writes are lost if the host fails"),
+            "caches file data in the system cache, standalone only; a crash loses recent writes"),
         new(
             "sector_bytes",
             "512 or 4096",
@@ -61,7 +61,7 @@ internal static class DriveOptions
             "recall", (drive, value) => drive with { RecallsFiles = value }, drive => drive.RecallsFiles,
             "recalls offline files on access") with
         {
-            Meaning = "1: recalls offline files on access; 0: such an access fails",
+            Meaning = "1: recalls offline files on access; 0: such an access fails, except mmap writeback on Linux",
             IsChangeable = true,
             IsOfFrontEnd = true,
         },

@@ -266,13 +266,13 @@ internal static class NodeOptionTable
             "cluster_cache_delay_ms", 0, 3_600_000,
             (options, value) => options with { CacheDelayMs = (int)value },
             options => options.IsCluster ? (ulong)options.CacheDelayMs : null,
-            "time after another node has taken a lock before cluster_cache applies again to names and newly opened "
+            "time after this node has lost a lock before cluster_cache applies again to names and newly opened "
             + "files under it"),
         NodeOption.Number(
             "max_fuse_minor", 37, FuseOptions.AnyProtocolMinor,
             (options, value) => options with { MaxFuseMinor = (int)value },
             options => options.MaxFuseMinor < FuseOptions.AnyProtocolMinor ? (ulong)options.MaxFuseMinor : null,
-            "uses no feature of FUSE versions after 7.N, as on an older Linux kernel") with { Default = "99" },
+            "uses no feature of FUSE versions after 7.N except statx, as on an older kernel") with { Default = "99" },
         NodeOption.Number(
             "fuseblk", 0, 1,
             (options, value) => options with { IsBlockMount = value == 1 },
