@@ -3,7 +3,6 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Devices;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline;
@@ -61,10 +60,10 @@ internal static class PrepareEmptyDataDeviceCommand
             ? null
             : await CliDevices.OpenForReadingAsync(dataPath, cancellationToken);
         var problems = await VolumeEdits.CheckForEmptyDataDeviceAsync(meta, data, cancellationToken);
-        if (data is not null)
-            await RequireSameCopyAsync(meta, data, cancellationToken);
         foreach (var problem in problems)
             console.Note(problem.Message);
+        if (data is not null)
+            await RequireNothingToLoseAsync(meta, data, cancellationToken);
         if (problems.Count == 0)
         {
             console.Print("All checks passed.");
@@ -91,7 +90,7 @@ internal static class PrepareEmptyDataDeviceCommand
 
     // The volume's own data device may be prepared again, because the checks ensure that it holds no file data.
     private static async Task RequireNothingToLoseAsync(
-        IBlockDevice meta, RawBlockDevice data, CancellationToken cancellationToken)
+        IBlockDevice meta, IBlockDevice data, CancellationToken cancellationToken)
     {
         var found = await CliSignatures.FindAsync(data, cancellationToken);
         if (found.Count == 0)

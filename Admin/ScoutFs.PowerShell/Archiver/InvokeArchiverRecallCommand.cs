@@ -14,7 +14,7 @@ namespace ScoutFs.PowerShell.Archiver;
 public sealed class InvokeArchiverRecallCommand() : ArchiverFileCmdlet("recall", "Recall from the archive")
 {
     /// <summary>Only requests the recall.</summary>
-    [Parameter(HelpMessage = "Leave the work to the running archiver, and return immediately.")]
+    [Parameter(HelpMessage = "Leave the work to the running archiver, and do not wait for the data.")]
     public SwitchParameter NoWait { get; set; }
 
     /// <inheritdoc/>

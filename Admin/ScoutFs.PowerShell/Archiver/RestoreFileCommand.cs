@@ -32,7 +32,7 @@ public sealed class RestoreFileCommand : ArchiverHistoryCmdlet
     public DateTime? At { get; set; }
 
     /// <summary>Includes earlier deletions.</summary>
-    [Parameter(HelpMessage = "Also restore what was deleted from a directory earlier.")]
+    [Parameter(HelpMessage = "Also restore what was deleted from a directory earlier, unless its name was reused.")]
     public SwitchParameter All { get; set; }
 
     /// <summary>Fills in a directory.</summary>

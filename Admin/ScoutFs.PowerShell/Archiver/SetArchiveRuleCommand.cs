@@ -39,7 +39,7 @@ public sealed class SetArchiveRuleCommand : ArchiveRuleCmdlet
     public string? Release { get; set; }
 
     /// <summary>Whether the data of the files is archived.</summary>
-    [Parameter(HelpMessage = "Whether the data of the files is archived.")]
+    [Parameter(HelpMessage = "Whether the data of the files is archived; yes does not override archive.exclude.")]
     [ValidateSet("yes", "no")]
     public string? Copy { get; set; }
 

@@ -287,8 +287,9 @@ internal sealed class ChangeArchiver(
         var now = new List<ChangedInode>();
         foreach (ulong ino in failed)
         {
-            // A file with a later change will appear in the change feed.
-            if (await FindSeqAsync(ino) is { } seq && seq <= committedSeq)
+            // A change that the position has not passed will appear in the change feed. An urgent pass moves the
+            // position beyond the limit of later passes.
+            if (await FindSeqAsync(ino) is { } seq && (seq <= committedSeq || positions.IsDone(ino, seq)))
                 now.Add(new ChangedInode(seq, ino));
         }
 

@@ -427,6 +427,20 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     }
 
     /// <inheritdoc/>
+    public override int GetStreamInfo(
+        object? FileNode, object? FileDesc, IntPtr Buffer, uint Length, out uint BytesTransferred)
+    {
+        using var call = _waits.Begin(FileOperation.GetXattr, FileDesc as OpenFile);
+        var (status, streams) = call.Finish(_operations.Streams.ListStreamsAsync(FileOf(FileDesc), call.Token));
+        BytesTransferred = 0;
+
+        // GetStreamEntry cannot fail, so it receives the finished list in place of the file node.
+        return status == NtStatus.Success
+            ? base.GetStreamInfo(new Queue<StreamStat>(streams), FileDesc, Buffer, Length, out BytesTransferred)
+            : (int)status;
+    }
+
+    /// <inheritdoc/>
     public override bool GetStreamEntry(
         object? FileNode,
         object? FileDesc,
@@ -435,14 +449,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         out ulong StreamSize,
         out ulong StreamAllocationSize)
     {
-        if (Context is not Queue<StreamStat> left)
-        {
-            using var call = _waits.Begin(FileOperation.GetXattr, FileDesc as OpenFile);
-            var streams = call.Finish(_operations.Streams.ListStreamsAsync(FileOf(FileDesc), call.Token));
-            Context = left = new Queue<StreamStat>(streams.Value ?? []);
-        }
-
-        bool isFound = left.TryDequeue(out var stream);
+        bool isFound = ((Queue<StreamStat>)FileNode!).TryDequeue(out var stream);
         (StreamName, StreamSize, StreamAllocationSize) = (stream.Name, stream.SizeBytes, stream.AllocatedBytes);
         return isFound;
     }

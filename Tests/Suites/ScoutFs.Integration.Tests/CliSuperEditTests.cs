@@ -110,6 +110,8 @@ internal sealed class CliSuperEditTests
 
         (await CliRun.RunAsync("prepare-empty-data-device", images.Meta, other.Data)).ExpectFailure(
             "prepare-empty-data-device failed: Invalid argument (22)", "scoutfs data device");
+        (await CliRun.RunAsync("prepare-empty-data-device", "--check", images.Meta, other.Data)).ExpectFailure(
+            "prepare-empty-data-device failed: Invalid argument (22)", "scoutfs data device");
         (await CliRun.RunAsync("prepare-empty-data-device", images.Meta, other.Meta)).ExpectFailure(
             "prepare-empty-data-device failed: Invalid argument (22)", "metadata device");
         _ = (await CliRun.RunAsync("check", other.Meta, other.Data)).Expect(0);

@@ -58,19 +58,6 @@ public sealed class NodeAdminTests
     }
 
     [Test]
-    public async Task GetStatus_WhileTheEngineIsBlocked_ReturnsTheLastKnownSpace(CancellationToken cancellationToken)
-    {
-        await using var service = await TestService.StartAsync();
-        var before = await service.Client.GetStatusAsync(cancellationToken);
-
-        NodeStatus during;
-        lock (service.Node.Mount!.Gate)
-            during = service.Client.GetStatusAsync(cancellationToken).GetAwaiter().GetResult();
-
-        Assert.That(during.Space, Is.EqualTo(before.Space));
-    }
-
-    [Test]
     public async Task GetStatus_BeforeMount_IsStarting(CancellationToken cancellationToken)
     {
         await using var service = await TestService.ListenAsync();

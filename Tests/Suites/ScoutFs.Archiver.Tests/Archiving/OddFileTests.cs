@@ -7,6 +7,7 @@ using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Archiver.Archiving;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
@@ -83,6 +84,25 @@ internal sealed class OddFileTests
         await archive.ArchiveAsync();
         Assert.That(await archive.ReleaseAsync(), Is.EqualTo(3 - failures));
         Assert.That(archive.Said, Has.Exactly(failures - 1).Contain("(large): EntityTooLarge"));
+    }
+
+    [Test]
+    public async Task Failure_OfAnUrgentPass_StaysListedUntilItsRetrySucceeds()
+    {
+        var archive = new SimulatedArchive { Volume = { Oversized = 10 } };
+        archive.Volume.Write(10, "odd", [1]);
+        await archive.ArchiveAsync();
+        var archiver = new ChangeArchiver(
+            archive.Volume, archive.Store, archive.Archive, archive.Contents, archive.Report, archive.Time);
+
+        // The quiet period keeps later passes before the failed change.
+        await archiver.RetryAsync(SimulatedVolume.Fsid, archive.Positions, 0, CancellationToken.None);
+        Assert.That(archive.Positions.ListFailed().Keys, Is.EqualTo([10UL]));
+
+        archive.Volume.Oversized = 0;
+        await archiver.RetryAsync(SimulatedVolume.Fsid, archive.Positions, 0, CancellationToken.None);
+        Assert.That(archive.Positions.ListFailed(), Is.Empty);
+        Assert.That((await archive.Volume.FindTagAsync(10, CancellationToken.None))?.Copy, Is.Not.Null);
     }
 
     [Test]
