@@ -287,8 +287,7 @@ internal sealed class ChangeArchiver(
         var now = new List<ChangedInode>();
         foreach (ulong ino in failed)
         {
-            // A change that the position has not passed will appear in the change feed. An urgent pass moves the
-            // position beyond the limit of later passes.
+            // Any other change will appear in the change feed. After an urgent pass, the position exceeds committedSeq.
             if (await FindSeqAsync(ino) is { } seq && (seq <= committedSeq || positions.IsDone(ino, seq)))
                 now.Add(new ChangedInode(seq, ino));
         }

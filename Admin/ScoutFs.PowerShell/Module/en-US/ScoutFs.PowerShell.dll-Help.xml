@@ -1566,7 +1566,7 @@
       <command:noun>ScoutFsDiagnostic</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Writes diagnostics of a mounted volume to a JSON file: state, options, unresponsive nodes, space, allocators and all counters. It contains no file names.</maml:para>
+      <maml:para>Writes diagnostics of a mounted volume to a JSON file: state, options, unresponsive nodes, space, allocators and all counters. Its status message can name a file.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -3087,13 +3087,13 @@
     <command:details>
       <command:name>Get-ScoutFsHistory</command:name>
       <maml:description>
-        <maml:para>Lists the recalls, releases, restores and administrative commands of all nodes, or sums them.</maml:para>
+        <maml:para>Lists the recalls, releases, restores and administrative commands of all archivers, or sums them.</maml:para>
       </maml:description>
       <command:verb>Get</command:verb>
       <command:noun>ScoutFsHistory</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Lists the recalls, releases, restores and administrative commands of all nodes, or sums them.</maml:para>
+      <maml:para>Lists the recalls, releases, restores and administrative commands of all archivers, or sums them.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -5012,7 +5012,7 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Force</maml:name>
         <maml:description>
-          <maml:para>Erase what the devices hold, unless a node is found to use them, they include the metadata of a volume that was not cleanly unmounted, or this host keeps their volume's join token. "scoutfs mkfs -Force" erases the last two.</maml:para>
+          <maml:para>Erase what the devices hold, unless they are found in use, they include the metadata of a volume that was not cleanly unmounted, or this host keeps their volume's join token. "scoutfs mkfs -Force" erases the last two.</maml:para>
         </maml:description>
       </command:parameter>
       <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
@@ -5480,7 +5480,7 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>NoWait</maml:name>
         <maml:description>
-          <maml:para>Leave the work to the running archiver, and return immediately.</maml:para>
+          <maml:para>Leave the work to the running archiver, and do not wait for the data.</maml:para>
         </maml:description>
       </command:parameter>
       <command:parameter required="true" position="0" pipelineInput="true (ByValue)" aliases="none" globbing="true">
@@ -8550,7 +8550,7 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>All</maml:name>
         <maml:description>
-          <maml:para>Also restore what was deleted from a directory earlier.</maml:para>
+          <maml:para>Also restore what was deleted from a directory earlier, unless its name was reused.</maml:para>
         </maml:description>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
@@ -9053,7 +9053,7 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Copy</maml:name>
         <maml:description>
-          <maml:para>Whether the data of the files is archived.</maml:para>
+          <maml:para>Whether the data of the files is archived; yes does not override archive.exclude.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
