@@ -17,7 +17,8 @@ internal sealed class VolumeMountOperands
     private readonly Argument<string> _data = CliArguments.Data();
     private readonly Option<bool> _takeOver = new("--take-over")
     {
-        Description = "Confirm that every holder of the volume is down and will stay down, and recover the volume.",
+        Description = "Confirm that every holder of the volume is down and will stay down, and recover the volume. "
+            + "Clear any SCSI reservations first.",
     };
 
     /// <summary>Adds the operands to a command.</summary>

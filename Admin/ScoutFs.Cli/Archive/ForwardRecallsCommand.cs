@@ -20,7 +20,7 @@ internal static class ForwardRecallsCommand
             {
                 "Run it as root on each kernel-module node. It needs no network connection or credentials, because it "
                 + "passes the waits through the volume. If a recall fails, the waiting processes get its errno.",
-                "It runs until it is interrupted, and keeps the mount busy until then. Linux only.",
+                "It runs until it is interrupted or a call on the volume fails, and keeps the mount busy. Linux only.",
             },
         };
         var mount = command.AddOperand("MOUNTPOINT", "Where the volume is mounted.", "must provide mount point");

@@ -84,7 +84,8 @@ internal static class MountCommand
     /// <summary>The option <c>--take-over</c>.</summary>
     public static Option<bool> TakeOverOption() => new("--take-over")
     {
-        Description = "Confirm that every holder of the volume is down and will stay down, and recover the volume.",
+        Description = "Confirm that every holder of the volume is down and will stay down, and recover the volume. "
+            + "For a standalone mount, clear any SCSI reservations first.",
     };
 
     private static async Task<int> RunAsync(
