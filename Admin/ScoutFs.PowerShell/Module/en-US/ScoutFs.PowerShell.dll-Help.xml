@@ -6404,7 +6404,7 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>TakeOver</maml:name>
         <maml:description>
-          <maml:para>Confirm that every holder of the volume is down and will stay down, and recover the volume.</maml:para>
+          <maml:para>Confirm that every holder of the volume is down and will stay down, and recover the volume. For a standalone mount, clear any SCSI reservations first.</maml:para>
         </maml:description>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
