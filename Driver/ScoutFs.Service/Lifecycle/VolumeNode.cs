@@ -13,7 +13,6 @@ using ScoutFs.Cluster.Runtime.Liveness;
 using ScoutFs.Devices;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
-using ScoutFs.Platform.Threading;
 using ScoutFs.Service.Changes;
 using ScoutFs.Service.Clusters;
 using ScoutFs.Service.Configuration;
@@ -450,7 +449,7 @@ internal sealed class VolumeNode : IAsyncDisposable
             RecallWaits = Volatile.Read(ref _frontEnd)?.RecallWaits ?? "",
             Kernel = Volatile.Read(ref _frontEnd)?.Kernel,
             StartedAtMs = _startedAt.ToUnixTimeMilliseconds(),
-            Space = await GetRecentSpaceAsync(cancellationToken),
+            Space = await GetSpaceAsync(cancellationToken),
             Activity = new Activity
             {
                 Operations = counts.Operations,
@@ -541,14 +540,6 @@ internal sealed class VolumeNode : IAsyncDisposable
         await _claim.DisposeAsync();
         _forceLeaving.Dispose();
         Calls.Dispose();
-    }
-
-    // The status never waits for a device. The leader of a standalone mount runs within the caller's task, where it may
-    // read blocks or finish a commit, which no token cancels.
-    private async Task<Space> GetRecentSpaceAsync(CancellationToken cancellationToken)
-    {
-        var read = Task.Run(() => GetSpaceAsync(cancellationToken), CancellationToken.None);
-        return await read.EndsWithinAsync(SpaceTimeout, _time) ? await read : Volatile.Read(ref _space);
     }
 
     private (NodeState State, string Message) ConditionWith(string? note)
