@@ -36,6 +36,7 @@ internal sealed class DirectoryStore : IObjectStore
     private static readonly TimeSpan MaxWriteBackDelay = TimeSpan.FromMinutes(2);
 
     private readonly string _root;
+    private readonly TimeProvider _time;
 
     // The bytes of the archive's mark; null while the archive is being created.
     private byte[]? _mark;
@@ -51,8 +52,9 @@ internal sealed class DirectoryStore : IObjectStore
 
     /// <summary>Opens a store in an existing directory.</summary>
     /// <exception cref="StoreException">It does not exist, or is not accessible.</exception>
-    public DirectoryStore(string root)
+    public DirectoryStore(string root, TimeProvider time)
     {
+        _time = time;
         _root = Path.TrimEndingDirectorySeparator(Path.GetFullPath(root));
 
         // Never create it: if the archive's disk is not mounted, the directory would end up on another disk.
@@ -63,9 +65,6 @@ internal sealed class DirectoryStore : IObjectStore
 
     /// <inheritdoc/>
     public string Name => _root;
-
-    /// <summary>Tells which objects are recent; null: all are.</summary>
-    public TimeProvider? Time { get; init; }
 
     /// <summary>Counts its requests and bytes.</summary>
     public StoreTraffic Traffic { get; init; } = new();
@@ -96,13 +95,8 @@ internal sealed class DirectoryStore : IObjectStore
     }
 
     /// <inheritdoc/>
-    public Task<long?> FindLengthAsync(string key, CancellationToken cancellationToken)
-    {
-        // Length throws on errors, whereas Exists would report every error as a missing file.
-        long? length = Call<long?>("find", key, () => new FileInfo(PathOf(key)).Length, ifMissing: () => null);
-        RequireMark();
-        return Task.FromResult(length);
-    }
+    public Task<long?> FindLengthAsync(string key, CancellationToken cancellationToken) =>
+        Task.FromResult(FindLength(key, new FileInfo(PathOf(key))));
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<StoredObject> ListAsync(
@@ -155,13 +149,11 @@ internal sealed class DirectoryStore : IObjectStore
     public Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken)
     {
         var file = new FileInfo(PathOf(key));
-        long? bytes = Call<long?>("find", key, () => file.Length, ifMissing: () => null);
-        RequireMark();
-        if (bytes is null)
+        if (FindLength(key, file) is not { } bytes)
             return Task.FromResult<Assessment?>(null);
-        if (Time is null || Time.GetUtcNow() - file.LastWriteTimeUtc < MaxWriteBackDelay)
+        if (_time.GetUtcNow() - file.LastWriteTimeUtc < MaxWriteBackDelay)
             _written[Path.GetDirectoryName(PathOf(key))!] = true;
-        return Task.FromResult<Assessment?>(new Assessment(bytes.Value, FileVersion.Find(PathOf(key)), Fault: null));
+        return Task.FromResult<Assessment?>(new Assessment(bytes, FileVersion.Find(PathOf(key)), Fault: null));
     }
 
     /// <inheritdoc/>
@@ -211,6 +203,14 @@ internal sealed class DirectoryStore : IObjectStore
             var failure = Failure(action, key, exception);
             return failure.IsMissing && ifMissing is not null ? ifMissing() : throw failure;
         }
+    }
+
+    private long? FindLength(string key, FileInfo file)
+    {
+        // Length throws on errors, whereas Exists would report every error as a missing file.
+        long? length = Call<long?>("find", key, () => file.Length, ifMissing: () => null);
+        RequireMark();
+        return length;
     }
 
     private StoreException Failure(string action, string key, Exception exception)

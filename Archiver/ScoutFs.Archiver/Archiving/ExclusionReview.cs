@@ -73,7 +73,8 @@ internal sealed class ExclusionReview(
         var archived = volume.ListChangesAsync(1, committed, cancellationToken)
             .Where(change => positions.IsDone(change.Ino, change.Seq))
             .Select(change => change.Ino);
-        await RequeueAsync(archived, areIndexed: false, LacksIndexEntry, cancellationToken);
+        await RequeueAsync(
+            archived, (file, step) => new(step == FileStep.Record && LacksIndexEntry(file)), cancellationToken);
         await store.WriteTextAsync(ArchiveKeys.Policy(fsid), policy, cancellationToken);
         if (isRaised)
             await volume.ChangeNotesAsync(null, [Unindexed], cancellationToken);
@@ -89,8 +90,12 @@ internal sealed class ExclusionReview(
         volume.ListExcludedAsync(cancellationToken)
             .Where(ino => shards.Contains(ShardAssignment.ShardOf(ino)))
             .Where(MayHaveLeftAsync),
-        areIndexed: true,
-        lacksIndexEntry: _ => false,
+        async (file, step) =>
+        {
+            if (step != FileStep.Exclude)
+                await volume.RemoveXattrAsync(file.Inode.Ino, ReleaseIndex.Excluded, cancellationToken);
+            return false;
+        },
         cancellationToken);
 
     // Cheaper than a description, which waits for writers.
@@ -108,10 +113,10 @@ internal sealed class ExclusionReview(
         }
     }
 
+    // Queues the files that need a copy or an entry among the excluded, and the others for which the caller says so.
     private async Task RequeueAsync(
         IAsyncEnumerable<ulong> inos,
-        bool areIndexed,
-        Func<InodeDescription, bool> lacksIndexEntry,
+        Func<InodeDescription, FileStep, ValueTask<bool>> reviewOther,
         CancellationToken cancellationToken)
     {
         bool isChanged = false;
@@ -124,10 +129,8 @@ internal sealed class ExclusionReview(
                 {
                     var step = (await _excluded.PlanAsync(volume, file, cancellationToken)).Step;
                     if (step == FileStep.Copy || (step == FileStep.Exclude && !file.IsIndexed)
-                        || (step == FileStep.Record && lacksIndexEntry(file)))
+                        || await reviewOther(file, step))
                         changes.Add(InodeRecords.Requeue(file));
-                    else if (areIndexed && step != FileStep.Exclude)
-                        await volume.RemoveXattrAsync(file.Inode.Ino, ReleaseIndex.Excluded, cancellationToken);
                 }
                 catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
                 {

@@ -114,7 +114,6 @@ internal static class VerifyCommand
         var epoch = await session.BeginEpochAsync(cancellationToken);
         var (volume, store, number, time) = (session.Volume, session.Store, epoch.Number, session.Time);
         ulong? other = from is null ? null : await ChooseAsync(store, number, from, cancellationToken);
-        var (positions, _) = await MoverGroup.ReadAllAsync(store, number, cancellationToken);
         var progress = () => "Reading the catalogue";
         var totals = new CheckTotals();
         await ProgressLine.RunAsync(() => progress(), async report =>
@@ -122,6 +121,7 @@ internal static class VerifyCommand
             using var replicator = session.MakeReplicator(number, Warn);
             var check = new ArchiveCheck(volume, store, other ?? number, session.Settings.Archive, Warn, time)
             {
+                IsOfOtherVolume = other is not null,
                 IsQuick = isQuick,
                 ChecksHistory = true,
                 AcceptsLoss = acceptsLoss && !isQuick,
@@ -132,11 +132,12 @@ internal static class VerifyCommand
             if (other is not null)
             {
                 progress = () => Describe(check.Totals);
-                await check.CheckOtherVolumeAsync(cancellationToken);
+                await check.CheckArchiveAsync(cancellationToken);
                 totals = check.Totals.Add(new CheckTotals(Faults: replicator.LostCount > 0 ? 1 : 0));
                 return;
             }
 
+            var (positions, _) = await MoverGroup.ReadAllAsync(store, number, cancellationToken);
             var shared = new SharedCheck(store, number, check, time) { Report = report };
             if (resumes)
             {

@@ -59,7 +59,7 @@ internal sealed record StoreSettings(string Directory, S3Location? Bucket, strin
         }
 
         if (Bucket is null)
-            return new RewritingStore(new DirectoryStore(Directory) { Traffic = traffic, Time = time }, null, time);
+            return new RewritingStore(new DirectoryStore(Directory, time) { Traffic = traffic }, null, time);
         var bucket = new S3Store(Bucket, S3Credentials.Read(CredentialsFile, Profile), IsCold) { Traffic = traffic };
         return new RewritingStore(bucket, bucket.Versions, time);
     }

@@ -47,7 +47,6 @@ internal sealed class ArchiveCheck(
 
     // Set when the run begins.
     private CopyCheck? _copies;
-    private bool _isOfOtherVolume;
     private bool _hasKnownLosses;
     private HashSet<string> _abandoned = [];
     private volatile bool _hasAddedRecords;
@@ -73,6 +72,10 @@ internal sealed class ArchiveCheck(
 
     /// <summary>Copies are checked by their length only, and online data is not read.</summary>
     public bool IsQuick { get; init; }
+
+    /// <summary>The FSID is not that of the mounted volume, and its volume may no longer exist. Only its catalogue and
+    /// its copies can be checked, with <see cref="CheckArchiveAsync"/>.</summary>
+    public bool IsOfOtherVolume { get; init; }
 
     /// <summary>A check of a range covers earlier versions and deleted files even if no damage is known.</summary>
     public bool ChecksHistory { get; init; }
@@ -122,29 +125,20 @@ internal sealed class ArchiveCheck(
     public async Task RunAsync(ChangePositions positions, CancellationToken cancellationToken)
     {
         await BeginAsync(checksParts: true, cancellationToken);
-        await using var snapshot = await CatalogueSnapshot.TakeAsync(store, fsid, KeyRanges.None, cancellationToken);
-        ulong low = 0;
-        foreach (ulong high in await snapshot.SliceAsync(0, cancellationToken))
-        {
-            await CheckRangeAsync(snapshot, low, high, positions, null, cancellationToken);
-            low = high + 1;
-        }
-
-        await EndAsync(cancellationToken);
-        await RecordOutcomeAsync(Totals, cancellationToken);
+        await CheckSlicesAsync(
+            (snapshot, low, high) => CheckRangeAsync(snapshot, low, high, positions, null, cancellationToken),
+            cancellationToken);
     }
 
-    /// <summary>Checks the catalogue and the copies of a volume that is not the mounted one, and may no longer exist.
-    /// </summary>
-    public async Task CheckOtherVolumeAsync(CancellationToken cancellationToken)
+    /// <summary>Checks the catalogue and the copies that it names, without the volume.</summary>
+    public async Task CheckArchiveAsync(CancellationToken cancellationToken)
     {
-        _isOfOtherVolume = true;
         await BeginAsync(checksParts: true, cancellationToken);
         foreach (var gap in await CatalogueRepair.ReadGapsAsync(store, fsid, cancellationToken))
             ReportOnce(gap);
-        await using var snapshot = await CatalogueSnapshot.TakeAsync(store, fsid, KeyRanges.None, cancellationToken);
-        ulong low = 0;
-        foreach (ulong high in await snapshot.SliceAsync(0, cancellationToken))
+        await CheckSlicesAsync(CheckCopiesAsync, cancellationToken);
+
+        async Task CheckCopiesAsync(CatalogueSnapshot snapshot, ulong low, ulong high)
         {
             await SelectAsync(snapshot, KeyRanges.Between(low, high), cancellationToken);
             await foreach (var records in snapshot.ReadInodesAsync(ReportOnce, cancellationToken))
@@ -157,12 +151,7 @@ internal sealed class ArchiveCheck(
             }
 
             await RepairEarlierAsync(snapshot, cancellationToken);
-            low = high + 1;
         }
-
-        // Only a check on that volume sees whether its offline files have their copies.
-        await EndAsync(cancellationToken);
-        await RecordOutcomeAsync(Totals with { HasLostFiles = true }, cancellationToken);
     }
 
     /// <summary>Checks that a recovery key opens each available store, if it is encrypted.</summary>
@@ -299,10 +288,27 @@ internal sealed class ArchiveCheck(
             await (scrub with { Unverified = all.Unverified }).WriteAsync(store, fsid, cancellationToken);
         if (!_hasKnownLosses)
             return;
-        if (!all.HasLostFiles)
+
+        // Only a check on a volume sees whether its offline files have their copies.
+        if (!all.HasLostFiles && !IsOfOtherVolume)
             await store.Set.Damage.ClearAsync(fsid, DamageLedger.LostFiles, cancellationToken);
         if (!all.OmitsStore && all.Faults == all.Repaired)
             await store.Set.Damage.ClearAsync(fsid, DamageLedger.BadCopies, cancellationToken);
+    }
+
+    private async Task CheckSlicesAsync(
+        Func<CatalogueSnapshot, ulong, ulong, Task> check, CancellationToken cancellationToken)
+    {
+        await using var snapshot = await CatalogueSnapshot.TakeAsync(store, fsid, KeyRanges.None, cancellationToken);
+        ulong low = 0;
+        foreach (ulong high in await snapshot.SliceAsync(0, cancellationToken))
+        {
+            await check(snapshot, low, high);
+            low = high + 1;
+        }
+
+        await EndAsync(cancellationToken);
+        await RecordOutcomeAsync(Totals, cancellationToken);
     }
 
     private async Task SelectAsync(CatalogueSnapshot snapshot, KeyRanges inodes, CancellationToken cancellationToken)
@@ -563,13 +569,13 @@ internal sealed class ArchiveCheck(
         var repair = new CopyRepair(volume, fsid, _contents)
         {
             AcceptsLoss = AcceptsLoss,
-            IsOfOtherVolume = _isOfOtherVolume,
+            IsOfOtherVolume = IsOfOtherVolume,
             Abandoned = () => isAbandoned = true,
         };
         var (faults, current) = await repair.RepairAsync(_copies!, ino, copy, findings, cancellationToken);
         string name = faults is [] && !isAbandoned
             ? ""
-            : (_isOfOtherVolume ? $"Inode {ino}" : await volume.NameAsync(ino, cancellationToken))
+            : (IsOfOtherVolume ? $"Inode {ino}" : await volume.NameAsync(ino, cancellationToken))
                 + _deletedNames.GetValueOrDefault(ino);
         foreach (var (message, isRepaired) in faults)
             Report($"{name}: {message}", isRepaired);

@@ -1,3 +1,4 @@
+using System;
 using System.IO;
 using NUnit.Framework;
 using ScoutFs.Archiver.Stores;
@@ -21,7 +22,8 @@ internal sealed class DirectoryObjectStoreTests(string wrapper) : ObjectStoreTes
     public void Delete() => Directory.Delete(_directory, recursive: true);
 
     protected override IObjectStore OpenMedium() =>
-        new DirectoryStore(_directory = Directory.CreateTempSubdirectory("scoutfs-store-").FullName);
+        new DirectoryStore(
+            _directory = Directory.CreateTempSubdirectory("scoutfs-store-").FullName, TimeProvider.System);
 
     protected override void AssertNoRemains(int objectCount) =>
         Assert.That(Directory.GetFiles(_directory, "*", SearchOption.AllDirectories), Has.Length.EqualTo(objectCount));

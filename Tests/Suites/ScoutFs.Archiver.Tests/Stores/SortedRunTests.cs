@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
@@ -17,7 +18,8 @@ internal sealed class SortedRunTests
     private DirectoryStore _medium = null!;
 
     [SetUp]
-    public void Open() => _medium = new(_directory = Directory.CreateTempSubdirectory("scoutfs-runs-").FullName);
+    public void Open() => _medium = new(
+        _directory = Directory.CreateTempSubdirectory("scoutfs-runs-").FullName, TimeProvider.System);
 
     [TearDown]
     public void Close()

@@ -19,7 +19,7 @@ internal sealed class StoreAccessTests
     public void Directory_ThatIsNotThere_IsNotMade()
     {
         string path = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
-        var exception = Assert.Throws<StoreException>(() => new DirectoryStore(path));
+        var exception = Assert.Throws<StoreException>(() => new DirectoryStore(path, TimeProvider.System));
         Assert.That(exception.Message, Does.Contain(path));
         Assert.That(Directory.Exists(path), Is.False);
     }
@@ -34,9 +34,9 @@ internal sealed class StoreAccessTests
         string root = Directory.CreateTempSubdirectory("scoutfs-store-").FullName;
         try
         {
-            using var other = new DirectoryStore(root);
+            using var other = new DirectoryStore(root, TimeProvider.System);
             await new StoreMark { Format = 3, Id = "same" }.WriteAsync(other, default);
-            using var store = new DirectoryStore(root);
+            using var store = new DirectoryStore(root, TimeProvider.System);
 
             await new StoreMark { Format = format, Id = id }.WriteAsync(other, default);
 
@@ -87,7 +87,7 @@ internal sealed class StoreAccessTests
             int own = SetThreadUser(Nobody);
             try
             {
-                using var store = new DirectoryStore(root);
+                using var store = new DirectoryStore(root, TimeProvider.System);
                 _ = await store.ListAsync("volumes/1/", CancellationToken.None).ToListAsync();
             }
             finally
@@ -110,7 +110,7 @@ internal sealed class StoreAccessTests
         string elsewhere = disk + "-elsewhere";
         try
         {
-            using var store = new DirectoryStore(disk);
+            using var store = new DirectoryStore(disk, TimeProvider.System);
             await store.EnsureMarkAsync();
             await WriteAsync(store, "volumes/a");
             Directory.Move(disk, elsewhere);
@@ -152,7 +152,7 @@ internal sealed class StoreAccessTests
         using var disk = FailingDisk.TryMake();
         if (disk is null)
             Assert.Ignore("That needs root, loop devices and mkfs.ext4.");
-        using var store = new DirectoryStore(disk!.Path);
+        using var store = new DirectoryStore(disk!.Path, TimeProvider.System);
         await using (var writer = store.Create("volumes/a", FailingDisk.Bytes))
         {
             for (int i = 0; i < FailingDisk.Bytes; i += 1 << 20)
@@ -171,7 +171,7 @@ internal sealed class StoreAccessTests
         string root = Directory.CreateTempSubdirectory("scoutfs-store-").FullName;
         try
         {
-            using var store = new DirectoryStore(root);
+            using var store = new DirectoryStore(root, TimeProvider.System);
             await WriteAsync(store, "volumes/a");
             const UnixFileMode Others = (UnixFileMode)0b000_111_111;
             Assert.That(File.GetUnixFileMode(Path.Combine(root, "volumes")) & Others, Is.EqualTo(UnixFileMode.None));

@@ -26,7 +26,7 @@ internal sealed class TapeStoreTests
     public async Task OpenAsync()
     {
         _directory = Directory.CreateTempSubdirectory("scoutfs-cache-").FullName;
-        _cache = new TapeCache(new DirectoryStore(_directory), TimeProvider.System);
+        _cache = new TapeCache(new DirectoryStore(_directory, TimeProvider.System), TimeProvider.System);
         _store = new TapeStore(_cache.Medium, TimeSpan.Zero, TimeProvider.System);
         await new StoreMark { Format = StoreMark.CurrentFormat, Id = "a" }.WriteAsync(_store, default);
     }
