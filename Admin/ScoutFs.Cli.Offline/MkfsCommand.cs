@@ -40,7 +40,7 @@ internal static class MkfsCommand
         version.Description = "Format version, 1 or 2. [default: 2]";
         var force = new Option<bool>("--force", "-f")
         {
-            Description = "Overwrite any data on the devices, unless a running node is found to use them.",
+            Description = "Accept devices that contain data. Devices that are found to be in use are still rejected.",
         };
         var small = new Option<bool>("--allow-small-size", "-A")
         {
@@ -51,8 +51,8 @@ internal static class MkfsCommand
         var json = CliJson.Option("Print the new volume's properties as one JSON document.");
         var command = new CliCommand(
             "mkfs",
-            "Creates a volume on two devices. All data on them is lost. Devices with a known signature are rejected "
-            + "unless --force is given.")
+            "Creates a volume on two devices. Treat all data on them as lost. Devices with a known signature are "
+            + "rejected unless --force is given.")
         {
             HasLinuxErrno = true,
             Examples =

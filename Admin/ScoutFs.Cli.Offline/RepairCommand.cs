@@ -81,8 +81,8 @@ internal static class RepairCommand
             {
                 "Unmount the volume on all nodes first. Afterward, mount NEWMETA with DATA; META no longer fits. An "
                 + "interrupted repair leaves the volume unchanged or repaired: run the same command again.",
-                "Exit codes: 0 no damaged file was found; 1 the repair succeeded, and lists damaged files, or gaps "
-                + "that it cannot trace to files; 2 it failed or was refused.",
+                "Exit codes: 0 no damaged file was found; 1 the repair or dry run succeeded, and lists damaged files, "
+                + "or gaps that it cannot trace to files; 2 it failed or was refused.",
                 "If META or DATA is a copy, it must be newer than the last write to the volume. A repair cannot "
                 + "always recognize an older one, and files may then hold the data of other files.",
             },

@@ -30,7 +30,7 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
     [
         (FileDamage.Lost, "lost", "gone; restore them from the archive or a backup"),
         (FileDamage.DataLost, "data_lost", "lost ranges read as zeros"),
-        (FileDamage.Offline, "offline", "lost ranges are offline, and the archive brings them back"),
+        (FileDamage.Offline, "offline", "lost ranges are offline, and return if the archive has this version"),
         (FileDamage.Outdated, "outdated", "an older version; later changes are lost"),
         (FileDamage.Unverified, "unverified", "later changes, or even the deletion, may be lost"),
         (FileDamage.DataUnverified, "data_unverified", "the data may have been overwritten, or be of another age"),

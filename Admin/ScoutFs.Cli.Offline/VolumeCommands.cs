@@ -30,7 +30,7 @@ internal static class VolumeCommands
                 "Paths in the volume have names as they are stored, which is how Linux shows them. On Windows, import, "
                 + "export and put convert the names of local files as a mount of the volume does.",
                 "import, mkdir, put, mv, rm, setxattr and windows modify the volume by mounting it in this process. "
-                + "The other commands are read-only.",
+                + "The other commands change no existing volume.",
             },
         };
         group.Add(VolumeLsCommand.Create());

@@ -50,8 +50,8 @@ internal static class AcceptCommand
             {
                 "The archiver then copies the files, and their earlier copies expire. With an archive, first run "
                 + "\"scoutfs-archiver compare --marked\", which removes the marks of files that are intact.",
-                "The command refuses a file that the archiver has found corrupt and that has not been written since. "
-                + "The exit status is then 1.",
+                "The command refuses a file that the archiver has found corrupt and that has not been written or "
+                + "resized since. The exit status is then 1.",
             },
         };
         command.Add(path);

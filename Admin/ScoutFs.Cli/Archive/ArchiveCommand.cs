@@ -69,7 +69,7 @@ internal static class ArchiveCommand
     {
         var option = command.AddOption(
             "PATH",
-            $"Any file or directory of the mounted volume. [default: {PathVariable}, or the working directory]",
+            $"A regular file or directory of the mounted volume. [default: {PathVariable}, or the working directory]",
             "--path",
             "-p");
         return parse => parse.GetValue(option) is { Length: > 0 } given

@@ -144,7 +144,7 @@ internal static class ContentsCommands
             new CliExample(
                 "move-blocks -f 0 -l 1M -t 1M /mnt/archive/part2 /mnt/archive/film", "Move 1 MiB from part2 to film"));
         command.Notes.Add("Leaves a hole in FROM. Offsets and length must be multiples of 4096, except at its end.");
-        command.Notes.Add("The range in TO must have no blocks, not even preallocated ones past its end.");
+        command.Notes.Add("Where the blocks go, TO must have none, not even preallocated ones past its end.");
         command.Notes.Add("Neither file may have offline blocks, in any range.");
         var from = command.AddOption("OFFSET", "First byte in FROM. [default: 0]", "--from-offset", "-f");
         var length = command.AddOption("LENGTH", "Bytes to move. Required.", "--length", "-l");

@@ -28,8 +28,8 @@ internal static class CountersCommand
             new CliExample("counters /mnt/archive", "One counter per line"),
             new CliExample("counters -t /mnt/archive", "In as many columns as fit"));
         command.Notes.Add(
-            "docs/internals/architecture.md lists the counters that are always 0. For a summary and the current "
-            + "state, run \"scoutfs status\".");
+            "docs/internals/architecture.md lists the counters that are always 0 on a user-mode node. For a summary "
+            + "and the current state, run \"scoutfs status\".");
         var isTable = command.AddFlag("Fill the terminal's width.", "--table", "-t");
         var place = command.AddOperand(
             "DIR", "Mount point, or for a kernel-module mount its directory under /sys/fs/scoutfs.",
@@ -77,18 +77,14 @@ internal static class CountersCommand
         string place, CancellationToken cancellationToken)
     {
         await StatusCommand.RequireNotStoppedAsync(place, cancellationToken);
-        string folder = Path.Combine(place, "counters");
-        if (!Directory.Exists(folder))
+        if (await NodeAdminClient.FindOfFileAsync(place, cancellationToken) is var (node, _))
         {
-            if (await NodeAdminClient.FindOfFileAsync(place, cancellationToken) is var (node, _))
-            {
-                using (node)
-                    return Sort(await node.ListCountersAsync(cancellationToken));
-            }
-
-            folder = await FindOfModuleAsync(place, cancellationToken) ?? folder;
+            using (node)
+                return Sort(await node.ListCountersAsync(cancellationToken));
         }
 
+        // Only outside a volume is this a directory of sysfs. Inside, a user may have created one of that name.
+        string folder = await FindOfModuleAsync(place, cancellationToken) ?? Path.Combine(place, "counters");
         try
         {
             return Sort(Directory.GetFiles(folder).Select(path => KeyValuePair.Create(

@@ -34,7 +34,9 @@ internal static class InodeCommands
             + "begin with a dash.");
         var path = command.AddPath();
         var index = command.AddOperand(
-            "INDEX", "meta_seq for any change, data_seq for changes to file data.", "must provide index name");
+            "INDEX",
+            "meta_seq for any change except a read's atime update, data_seq for changes to file data.",
+            "must provide index name");
         var first = command.AddOperand("FIRST", $"First position: {position}", "must provide first position");
         var last = command.AddOperand("LAST", $"Last position, inclusive: {position}", "must provide last position");
         var output = command.AddJson();

@@ -147,7 +147,7 @@ internal static class QuotaCommands
     private static Func<ParseResult, string> AddRequiredPath(CliCommand command)
     {
         var option = command.AddOption(
-            "PATH", "Any file or directory of the mounted volume. Required.", "--path", "-p");
+            "PATH", "A regular file or directory of the mounted volume. Required.", "--path", "-p");
         return parse => parse.GetValue(option) ?? throw new CliUsageException("must provide file path");
     }
 

@@ -54,7 +54,7 @@ internal static class RecallsCommand
             Description = "Disable recalls for these process names. Their reads of offline data fail, unless it is "
                 + "cached or, on Windows, another program may have the file mapped. The names replace the current "
                 + "list, including the default scanners. Does not apply to processes outside the daemon's PID "
-                + "namespace.",
+                + "namespace. A store to a mapped page can still recall.",
         };
         var off = new Option<bool>("--off")
         {

@@ -64,7 +64,11 @@ internal static class CertCommands
         {
             IsTextOnly = true,
             Examples = { new("cert authority ./certs /dev/sdb", "authority.crt and authority.key in ./certs") },
-            Notes = { "The volume is only read, and its disks may be in use. An existing CA is never replaced." },
+            Notes =
+            {
+                "The volume is only read. It may be mounted, except from image files by a standalone Windows node. An "
+                + "existing CA is never replaced.",
+            },
         };
         command.Add(days);
         command.Add(json);

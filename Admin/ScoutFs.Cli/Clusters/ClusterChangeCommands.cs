@@ -67,20 +67,22 @@ internal static class ClusterChangeCommands
                 Notes =
                 {
                     "First install the program or the Redfish file at its default path on every host. A change from "
-                        + "scsi is refused, as is one that contradicts a mounted node's own fence option.",
+                        + "scsi is refused, as is one that contradicts a mounted node's own fence option. On other "
+                        + "hosts such an option still takes precedence.",
                     UnreachedNodes,
                 },
             },
             _ => new() { Kind = ChangeKind.SetFence },
             new Argument<string>("METHOD") { Description = "The new method: confirm, program or redfish." }),
         Complete(
-            new("set-options", "Changes mount options that the volume stores for all nodes.")
+            new("set-options", "Changes mount options that the volume stores for all user-mode nodes.")
             {
                 Examples = { new("cluster set-options /mnt/archive fence_timeout_s=120", "Keep the other options") },
                 Notes =
                 {
-                    "Mounted user-mode nodes apply them immediately. Their own timeouts take precedence. A node whose "
-                        + "own fence option differs from the stored one refuses the change.",
+                    "Mounted user-mode nodes apply them immediately. Their own timeouts take precedence. A node "
+                        + "refuses the change if the volume would then store a method that contradicts the node's own "
+                        + "fence option.",
                     UnreachedNodes,
                 },
             },

@@ -81,7 +81,8 @@ internal sealed record ClusterHost(string ConfigurationFile, IVolumeService Serv
             await StableNameAsync(request.Data),
             request.MountPoint,
             string.Join(',', own.Distinct(StringComparer.Ordinal)));
-        if (!Has(await ReadAsync(cancellationToken), volume))
+        string[] fencing = [.. settings.Fence is { } method ? [$"fence={method}"] : Array.Empty<string>(), .. program];
+        if (!Has(await ReadAsync(cancellationToken), volume, fencing))
             RequireMountPoint(volume.MountPoint);
         if (request.UsesService && await Service.FindFaultAsync(cancellationToken) is { } fault)
         {
@@ -98,7 +99,7 @@ internal sealed record ClusterHost(string ConfigurationFile, IVolumeService Serv
         if (!OperatingSystem.IsWindows() && !Path.Exists(volume.MountPoint))
             _ = Directory.CreateDirectory(volume.MountPoint);
         string text = await ReadAsync(cancellationToken);
-        if (!Has(text, volume))
+        if (!Has(text, volume, fencing: []))
             Replace(ConfigurationFile, Role, Encoding.UTF8.GetBytes(ConfigurationText.With(text, volume)), mode: null);
     }
 
@@ -160,8 +161,9 @@ internal sealed record ClusterHost(string ConfigurationFile, IVolumeService Serv
         ? await File.ReadAllTextAsync(ConfigurationFile, cancellationToken)
         : ConfigurationText.Empty;
 
-    // An administrator may have added mount options since the first run. Another CA would lock the node out.
-    private bool Has(string text, ConfiguredVolume volume)
+    // An administrator may have added mount options since the first run. Another CA would lock the node out, and
+    // other fence options would override the ones that the command has checked.
+    private bool Has(string text, ConfiguredVolume volume, string[] fencing)
     {
         string[] devices = [volume.Meta, volume.Data];
         var related = ConfigurationText.VolumesOf(text).Where(other =>
@@ -173,6 +175,8 @@ internal sealed record ClusterHost(string ConfigurationFile, IVolumeService Serv
             string[] options = ClusterSettings.Split(other.Options);
             if (other with { Options = volume.Options } == volume
                 && !ClusterSettings.Split(volume.Options).Except(options).Any()
+                && fencing.All(one =>
+                    options.Contains(one) || ClusterSettings.ValueOf(options, ClusterSettings.NameOf(one)) is null)
                 && ClusterSettings.ValueOf(options, "cluster_authority") is null)
                 return true;
             throw new VolumeException(

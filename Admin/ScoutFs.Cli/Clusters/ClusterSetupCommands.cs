@@ -25,7 +25,8 @@ internal sealed class ClusterSetupCommands
     private const ushort DefaultPort = 5000;
 
     private const string RepeatNote =
-        "Needs root or an elevated administrator. Invalid input changes nothing, and repeating the command is safe.";
+        "Needs root or an elevated administrator. It checks its input before it changes anything, and repeating the "
+        + "command is safe.";
 
     private readonly Argument<string> _meta = CliArguments.Meta();
     private readonly Argument<string> _data = CliArguments.Data();
@@ -119,9 +120,10 @@ internal sealed class ClusterSetupCommands
             },
             Notes =
             {
-                "It prints the join token that \"cluster join\" needs on the other hosts. Keep it like a password.",
+                "It prints the join token that \"cluster join\" needs on the other hosts. Keep it like a password. "
+                + "If the CA key was removed from the volume, it creates a new CA and token.",
                 $"These mount options are stored on the volume: {string.Join(", ", ClusterSettings.Names)}. Others "
-                + "apply to this host. \"scoutfsd --help\" lists them all.",
+                + "apply to this host. \"scoutfsd --help\" lists the mount options.",
                 RepeatNote,
             },
         };

@@ -40,8 +40,8 @@ internal static class ClusterTestCommand
                 "Exit code 0: the host can join; 1: a check failed, and its line says what to do.",
                 "It connects to a quorum slot only if the volume records a mounted user-mode node there.",
                 "It checks that this host could fence the others, without fencing any. While the volume is mounted "
-                + "here, every running user-mode voter makes that check, unless -o gives other fence options. A "
-                    + "fence program is run only if it has a check mode.",
+                + "here, it asks the running user-mode voters to make that check instead, unless -o gives other fence "
+                + "options. A fence program is run only if it has a check mode.",
             },
         };
         foreach (var option in new Option[] { authority, certificate, key, options, json })

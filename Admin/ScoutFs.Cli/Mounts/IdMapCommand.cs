@@ -27,8 +27,8 @@ internal static class IdMapCommand
             },
             Notes =
             {
-                "Run it on any node. Every Windows node has applied a change when the command succeeds without a "
-                + "warning. Existing files keep their UIDs and GIDs. \"whoami /user\" prints a user's SID.",
+                "Run it on any user-mode node. Every Windows node has applied a change when the command succeeds "
+                + "without a warning. Existing files keep their UIDs and GIDs. \"whoami /user\" prints a user's SID.",
                 IdMapOptions.SourceNote,
             },
         };

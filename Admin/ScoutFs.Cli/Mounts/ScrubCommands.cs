@@ -28,8 +28,8 @@ internal static class ScrubCommands
             },
             Notes =
             {
-                "One node scrubs the whole volume. It continues after a restart and never changes anything. The mount "
-                + "option scrub_interval_days starts scrubs on a schedule.",
+                "One node scrubs the whole volume. It continues after a restart and never changes the volume. The "
+                + "mount option scrub_interval_days starts scrubs on a schedule.",
             },
         };
         group.Add(Create(

@@ -29,7 +29,10 @@ internal static class StatusCommand
             Arity = ArgumentArity.ZeroOrOne,
         };
         var json = CliJson.Option("Print a JSON array of nodes; with --watch, one array per line.");
-        var watch = new Option<bool>("--watch", "-w") { Description = "Refresh every second until Ctrl-C." };
+        var watch = new Option<bool>("--watch", "-w")
+        {
+            Description = "Refresh every second until Ctrl-C, or until the node of DIR exits or does not respond.",
+        };
         var command = new CliCommand(
             "status", "Shows the state, activity and free space of the volumes mounted on this host.")
         {
@@ -43,10 +46,12 @@ internal static class StatusCommand
             Notes =
             {
                 "Root sees the volumes of all users. On Windows, an elevated administrator sees those of the service "
-                + "and of all elevated administrators. Other users see only their own. It omits kernel-module mounts. "
-                + "On Linux, it names a mounted volume whose node has exited or has a custom socket directory.",
-                "The exit code is 1 if DIR is in no mounted volume, or if a node does not respond. An isolated volume "
-                + "counts as mounted, and its state shows the isolation.",
+                + "and of all elevated administrators. Other users see only their own. It omits kernel-module mounts "
+                + "and Windows nodes with a custom pipe. On Linux, it names a mounted volume whose node has exited or "
+                + "has a custom socket directory.",
+                "The exit code is 1 if DIR is in no mounted volume or its node does not respond. Without DIR and "
+                + "--watch, it is 1 if any running node does not respond. An isolated volume counts as mounted, and "
+                + "its state shows the isolation.",
             },
         };
         command.Add(json);

@@ -48,7 +48,7 @@ internal static class TopCommand
             {
                 "It shows this node only, and only requests that reach the daemon: not those that the kernel serves "
                 + "from its caches. Processes are ordered by the time that their requests took.",
-                "Looking up a path takes cluster locks for reading, at most every 30 seconds for each inode.",
+                "Looking up a path takes cluster locks for reading, at most every 30 seconds for each inode in a run.",
                 "Only root, administrators and the user who mounted the volume may run it.",
             },
         };

@@ -1,5 +1,6 @@
 using System;
 using System.CommandLine;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Grpc.Core;
@@ -51,11 +52,17 @@ internal static class UmountCommand
     private static async Task<int> RunAsync(
         CliConsole console, string mountPoint, bool isForced, CancellationToken cancellationToken)
     {
-        using var node = await NodeAdminClient.FindAsync(mountPoint, cancellationToken);
-        if (node is null && await TryStopRetriesAsync(console, mountPoint, cancellationToken))
-            return 0;
-        if (node is null)
-            return await UnmountWithoutNodeAsync(console, mountPoint, cancellationToken);
+        var found = await NodeSearch.OfMountAsync(mountPoint, cancellationToken);
+        if (found.FirstOrDefault(one => one.Status?.MountPoint == mountPoint) is not { } serving)
+        {
+            if (OperatingSystem.IsWindows() && StatusCommand.FindUnresponsive(found, mountPoint) is { } silent)
+                throw await GiveUpAsync(mountPoint, silent, isForced, cancellationToken);
+            return await TryStopRetriesAsync(console, mountPoint, cancellationToken)
+                ? 0
+                : await UnmountWithoutNodeAsync(console, mountPoint, cancellationToken);
+        }
+
+        using var node = NodeAdminClient.Connect(serving.SocketPath);
         int process = 0;
         try
         {
@@ -99,6 +106,16 @@ internal static class UmountCommand
         console.Print($"Unmounted {mountPoint}.");
         return 0;
     }
+
+    // The service kills a released node that does not exit, so only --force may release one that does not respond.
+    private static async Task<VolumeException> GiveUpAsync(
+        string mountPoint, VolumeException silent, bool isForced, CancellationToken cancellationToken) =>
+        isForced && await ServiceMounts.ReleaseAsync(mountPoint, cancellationToken)
+            ? new(
+                FsError.Io,
+                $"The node of {mountPoint} did not respond, so the ScoutFs service has ended it. Data that was not "
+                + "flushed may be lost. The next mount recovers the volume.")
+            : new(FsError.DeviceBusy, $"{silent.Message} \"umount --force\" ends a node of the ScoutFs service.");
 
     // The volume is not mounted, but the service keeps retrying, for example while a disk is missing.
     private static async Task<bool> TryStopRetriesAsync(

@@ -73,7 +73,7 @@ internal static class UpCommand
                 "A new volume is stored in two sparse image files next to DIR. To remove it, stop \"up\" and delete "
                 + "the images and DIR. Ctrl-C unmounts cleanly and waits while the volume is busy; a second Ctrl-C "
                 + "forces the unmount. After a crash, the next \"up\" recovers local images automatically.",
-                "With --archive, the data of released files is only in the directory NAME.archive, next to "
+                "With --archive, the data of released files is by default only in the directory NAME.archive, next to "
                 + "NAME.meta.img. Keep it as long as the images, and delete it with them.",
             },
             FindLastNote = static () => DaemonPath.Note,

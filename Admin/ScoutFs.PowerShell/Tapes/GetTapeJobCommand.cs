@@ -7,7 +7,7 @@ namespace ScoutFs.PowerShell.Tapes;
 [Cmdlet(VerbsCommon.Get, "ScoutFsTapeJob")]
 [OutputType(typeof(TapeJob))]
 [System.ComponentModel.Description(
-    "Lists the running jobs, and those that have finished without their commands in 30 days.")]
+    "Lists the running jobs, and for at least 30 days those that outlasted their commands.")]
 [Example("Get-ScoutFsTapeJob | Where-Object State -eq failed", "Jobs that need attention")]
 public sealed class GetTapeJobCommand : TapeCmdlet
 {

@@ -143,6 +143,8 @@ internal sealed class JobServer(
 
     private async Task RemoveAsync(string id, CancellationToken end)
     {
+        // The end of the mover cancels its jobs too. They stay for the next one.
+        end.ThrowIfCancellationRequested();
         if (_started.TryGetValue(id, out var started))
         {
             await started.Stop.CancelAsync();

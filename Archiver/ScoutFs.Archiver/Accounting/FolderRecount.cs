@@ -38,18 +38,21 @@ internal sealed class FolderRecount(IArchiveVolume volume, MoverReport report, F
 
     /// <summary>Counts those files, unless that was done. A counted file moves to the end of the change feed, so an
     /// interrupted pass loses little.</summary>
-    public async Task BackfillAsync(ChangePositions positions, CancellationToken cancellationToken)
+    /// <returns>Whether all are counted. If a file has failed, another pass must follow.</returns>
+    public async Task<bool> BackfillAsync(ChangePositions positions, CancellationToken cancellationToken)
     {
         if (await IsBackfilledAsync(volume, cancellationToken))
-            return;
+            return true;
         ulong committed = await volume.GetCommittedSeqAsync(cancellationToken);
-        _ = await UpdateAsync(
+        bool isComplete = await UpdateAsync(
             volume.ListChangesAsync(1, committed, cancellationToken)
                 .Where(change => positions.IsDone(change.Ino, change.Seq))
                 .Select(change => change.Ino),
             null,
             cancellationToken);
-        await volume.ChangeNotesAsync(Counted, [], cancellationToken);
+        if (isComplete)
+            await volume.ChangeNotesAsync(Counted, [], cancellationToken);
+        return isComplete;
     }
 
     /// <summary>Counts the changes of some shards from a seq on, also uncommitted ones.</summary>

@@ -28,8 +28,8 @@ internal static class FileCommands
         host,
         "release",
         "released",
-        "Frees the blocks of archived files that have verified copies, at any age. It says why a file stays online; "
-        + "for one that it skips in a directory, only with --json.",
+        "Frees the blocks of archived files that have verified copies, at any age, unless they must stay online, as "
+        + "pinned ones do. It says why a file stays online; for one that it skips in a directory, only with --json.",
         Verb.ReleaseUnpinned,
         FileOperations.MakeReleasingAsync);
 

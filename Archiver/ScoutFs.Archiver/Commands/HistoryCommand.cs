@@ -29,8 +29,8 @@ internal static class HistoryCommand
         var command = new ArchiverCommand(
             host,
             "history",
-            "Lists the recalls, releases, restores and commands in the journal of all nodes, or sums them. Exits with "
-            + "status 1 if a part of the journal cannot be read.");
+            "Lists the recalls, releases, restores and commands in the journal of all nodes, or sums their bytes. "
+            + "Exits with status 1 if a part of the journal cannot be read.");
         var path = command.AddOperand<string?>(
             "FILE", ArgumentArity.ZeroOrOne, "Only this file, or the files below this directory. It need not exist.");
         var by = command.AddValue<string?>("--by", "KEY", "Sum by user, program, folder or node.");

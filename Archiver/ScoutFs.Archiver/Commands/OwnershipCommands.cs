@@ -42,14 +42,14 @@ internal static class OwnershipCommands
         var command = new ArchiverCommand(
             host,
             "retire",
-            "Declares that another volume of the archive no longer exists: a clone, a drill, or the predecessor of a "
-            + "rebuild or rollback. After the retention period and the longest --keep of any rule, its history "
-            + "expires, unless it is still needed. Cleaning deletes its copies, except those that a remaining "
-            + "volume may use.");
+            "Declares that another volume of the archive no longer exists, such as a clone, a drill, or the "
+            + "predecessor of a rebuild or rollback. After the retention period and the longest --keep of any rule, "
+            + "its history expires, unless it is still needed. Cleaning deletes its copies, except those that a "
+            + "remaining volume may use.");
         var fsid = command.AddOperand<string?>(
             "FSID",
             ArgumentArity.ZeroOrOne,
-            "The volume that no longer exists. Without it, the candidates are listed.");
+            "The volume that no longer exists. Without it, the archive's volumes are listed.");
         var now = command.AddFlag(
             "--now", "Do not wait for the retention period or any --keep. Only for a clone or a drill of this volume.");
         _ = command.AddConfig();

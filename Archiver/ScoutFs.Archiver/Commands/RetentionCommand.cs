@@ -26,8 +26,8 @@ internal static class RetentionCommand
             host,
             "retention",
             "Shows or changes how long the archive keeps deleted and overwritten data, for all of its volumes. A "
-            + "rule's --keep can lengthen that period for its files. Only this command shortens the archive's period "
-            + "once it is set. It then lists what expires for this volume, and logs the totals.");
+            + "rule's --keep can lengthen that period for its files. Only this command shortens a period that it or "
+            + "clean.keepDays has set. It then lists what expires for this volume, and logs the totals.");
         _ = command.AddConfig();
         var days = command.AddValue<int?>(
             "--keep-days",
@@ -57,7 +57,15 @@ internal static class RetentionCommand
 
             foreach (string? line in await ArchiveRetention.ReadLogAsync(store, cancellationToken))
                 Console.WriteLine(NameText.Escape($"{line}".Trim()));
-            Console.WriteLine($"The archive keeps deleted and overwritten data for {retention.Period.Days} days.");
+            var recorded = await ArchiveRetention.ReadAsync(volume, store, cancellationToken) ?? retention;
+            Console.WriteLine($"The archive keeps deleted and overwritten data for {recorded.Period.Days} days.");
+            if (recorded.Period != retention.Period)
+            {
+                Console.WriteLine(
+                    $"clean.keepDays changes that to {retention.Period.Days} days when an archiver starts with this "
+                    + "configuration. Restart the archiver, or use --keep-days.");
+            }
+
             return ExitCodes.Success;
         });
     }

@@ -61,7 +61,8 @@ internal static class TapeCommands
         CreateJob(
             host,
             "clean",
-            "Cleans drives with a cartridge whose barcode begins with CLN. Without a changer, it clears their alerts.",
+            "Cleans drives with a cartridge whose barcode begins with CLN. Without a changer, it clears their "
+            + "requests for cleaning.",
             ArgumentArity.ZeroOrMore),
         CreateJob(
             host, "disable", "Stops the use of drives on all nodes, and tries to empty them.", ArgumentArity.OneOrMore),
@@ -95,7 +96,7 @@ internal static class TapeCommands
 
     /// <summary>Adds the option for programs that poll.</summary>
     public static Option<bool> AddCached(ArchiverCommand command) =>
-        command.AddFlag("--cached", "Print what the mover last recorded, without using the library.");
+        command.AddFlag("--cached", "Rely on what the mover last recorded, without using the library.");
 
     /// <summary>Adds --json.</summary>
     public static Option<bool> AddJson(ArchiverCommand command) =>
@@ -107,7 +108,9 @@ internal static class TapeCommands
         var barcodes = command.AddOperand<string[]>(
             "BARCODE",
             arity,
-            arity.MinimumNumberOfValues > 0 ? "A cartridge." : "A cartridge. [default: all in slots and drives]");
+            arity.MinimumNumberOfValues > 0
+                ? "A cartridge."
+                : "A cartridge. [default: the data cartridges in slots and in this store's enabled drives]");
         barcodes.Validators.Add(ValidateBarcodes);
         return barcodes;
     }

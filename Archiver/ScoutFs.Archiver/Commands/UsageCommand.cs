@@ -37,8 +37,8 @@ internal static class UsageCommand
         var depth = command.AddValue<int?>(
             "--set-depth",
             "LEVELS",
-            $"Count folders down to this level, 0 to {VolumePolicy.MaxDepth}; at first 2. The archivers then count "
-            + "all files again.");
+            $"Count folders down to this level, 0 to {VolumePolicy.MaxDepth}; at first 2. After a change, the "
+            + "archivers count all files again.");
         command.ChangingOptions = [depth];
         _ = command.AddConfig();
         var json = command.AddFlag("--json", "Print one JSON document.");

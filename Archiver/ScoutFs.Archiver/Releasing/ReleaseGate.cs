@@ -177,7 +177,10 @@ internal sealed class ReleaseGate(
 
         // An interrupted repair leaves a copy that is intact, but not durable.
         if (files.Count > 0)
-            await Task.WhenAll(_counted.Keys.Select(store => store.FlushAsync(cancellationToken)));
+        {
+            await Task.WhenAll(
+                _check.Stores.All.Where(_counted.ContainsKey).Select(store => store.FlushAsync(cancellationToken)));
+        }
 
         // "init" may have changed the stores since this process began.
         if (files.Count > 0 && await _check.Stores.First.FindLabelFaultAsync(cancellationToken) is { } fault)

@@ -23,12 +23,17 @@ internal sealed class UsageUpkeep(
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
+    // A backfill reads all inodes, and a corrupt one makes every pass fail.
+    private static readonly TimeSpan BackfillRetryInterval = TimeSpan.FromHours(6);
+
     // Counting moves a file to the end of the change feed, beyond the changes that a waiting writer needs archived.
     private readonly FolderRecount _recount = new(volume, report, async cancellationToken =>
     {
         while (relief.Horizon > 0)
             await Task.Delay(Pause, time, cancellationToken);
     });
+
+    private long? _backfillFailedAt;
 
     /// <summary>Notes that a volume without archived files needs no backfill, which would later read them all again.
     /// </summary>
@@ -44,8 +49,9 @@ internal sealed class UsageUpkeep(
         if (group.IsLeader)
         {
             await _recount.CheckRootAsync(cancellationToken);
-            if (!group.HasOlderMover)
-                await _recount.BackfillAsync(positions, cancellationToken);
+            bool isDue = _backfillFailedAt is not { } at || time.GetElapsedTime(at) >= BackfillRetryInterval;
+            if (isDue && !group.HasOlderMover && !await _recount.BackfillAsync(positions, cancellationToken))
+                _backfillFailedAt = time.GetTimestamp();
         }
 
         return await _recount.RecountAsync(group.Shares, cancellationToken);

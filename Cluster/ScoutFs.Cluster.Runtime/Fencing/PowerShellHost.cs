@@ -15,7 +15,7 @@ internal static partial class PowerShellHost
     // With -File, a script whose cmdlet or last program has failed exits with status 0, which would count as a fence.
     private const string Run = $"& $env:{ScriptVariable}; exit $LASTEXITCODE";
 
-    // Only for a script that has "return $false". Another may end with that output by accident, as of Test-Connection.
+    // Only for a script that returns a value. Another may end with $false by accident, as from Test-Connection.
     private const string RunWithResult = $"& $env:{ScriptVariable} | ForEach-Object {{ $last = $_; $_ }}; "
         + "if ($last -is [bool] -and -not $last -and -not $LASTEXITCODE) { throw 'The script has returned $false.' }; "
         + "exit $LASTEXITCODE";
@@ -42,7 +42,7 @@ internal static partial class PowerShellHost
     /// <summary>Returns how to run a script, or only to load it.</summary>
     public static ProcessStartInfo StartOf(string script, bool isOnlyLoaded)
     {
-        string command = isOnlyLoaded ? Load : ReturnsFalse().IsMatch(ReadText(script)) ? RunWithResult : Run;
+        string command = isOnlyLoaded ? Load : ReturnsValue().IsMatch(ReadText(script)) ? RunWithResult : Run;
 
         // With the module path of PowerShell 7, Windows PowerShell would fail to load its own modules.
         var start = StartOf(Find(script) ?? "pwsh", script, command);
@@ -90,6 +90,6 @@ internal static partial class PowerShellHost
         RegexOptions.IgnoreCase | RegexOptions.Multiline)]
     private static partial Regex RequiresCore();
 
-    [GeneratedRegex(@"\breturn\s*\(?\s*\$false\b", RegexOptions.IgnoreCase)]
-    private static partial Regex ReturnsFalse();
+    [GeneratedRegex(@"^[^#\n]*\breturn\b[ \t]*[^\s;}#]", RegexOptions.IgnoreCase | RegexOptions.Multiline)]
+    private static partial Regex ReturnsValue();
 }

@@ -56,7 +56,8 @@ internal static partial class NetworkMessages
     [LoggerMessage(
         5104,
         LogLevel.Warning,
-        "UDP port {Address} is in use or unavailable, so messages from kernel-module nodes cannot be received")]
+        "UDP port {Address} is in use or unavailable, so election messages and heartbeats from kernel-module nodes "
+        + "cannot be received")]
     public static partial void DatagramsTaken(this ILogger log, string address);
 
     [LoggerMessage(

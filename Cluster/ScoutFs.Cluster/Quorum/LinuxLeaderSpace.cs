@@ -60,7 +60,7 @@ public static class LinuxLeaderSpace
             ? ""
             : $"The metadata device {meta.Name} has {TextOf(free)} free, but a kernel-module leader needs "
                 + $"{TextOf(needed)} for {mounts} {(mounts == 1 ? "mount" : "mounts")}. If such a node is elected, "
-                + "creating files fails with ENOSPC, or all nodes hang. Grow the metadata device, or mount the "
+                + "creating files can fail with ENOSPC, or all nodes can hang. Grow the metadata device, or mount the "
                 + "kernel-module nodes without a quorum slot.";
     }
 

@@ -14,8 +14,10 @@ namespace ScoutFs.Driver.Fuse.Callers;
 internal sealed class WriteCalls
 {
     /// <summary>The kernel splits a call after this many pages or parts of pages, so a request with fewer bytes is the
-    /// last one of its call.</summary>
-    public const int MaxPages = FuseWire.MaxTransferBytes / FormatConstants.SmallBlockBytes;
+    /// last one of its call. From Linux 6.13, a sysctl can lower what the daemon has asked for.</summary>
+    public static readonly int MaxPages = Math.Min(
+        FuseWire.MaxTransferBytes / FormatConstants.SmallBlockBytes,
+        RequestDeadline.ReadSystem("max_pages_limit") is > 0 and int limit ? limit : int.MaxValue);
 
     private const int MaxVectors = 1024;
     private const ulong MaxCallBytes = 0x7ffff000;

@@ -49,8 +49,8 @@ internal static partial class WinFspMessages
     [LoggerMessage(
         3203,
         LogLevel.Warning,
-        "{Path} cannot be opened: another node replaced it or one of its directories, and the previous one of that "
-        + "name is still open on this node. Try again, or close the application that has it open")]
+        "{Path} cannot be opened: another node moved or replaced it or one of its directories, and the previous one "
+        + "of that name is still open on this node. Try again, or close the application that has it open")]
     public static partial void NameStillOpen(this ILogger log, string path);
 
     [LoggerMessage(
@@ -87,7 +87,7 @@ internal static partial class WinFspMessages
         4112,
         LogLevel.Warning,
         "Opens on {MountPoint} cannot wait on a second volume: {Reason}. Reads wait for recalls instead, and other "
-        + "opens of such a file time out, some after only 1.5 s. Recall files from tape with "
+        + "opens of such a file can time out, some after only 1.5 s. Recall files from tape with "
         + "\"scoutfs-archiver recall\" first")]
     public static partial void WaitVolumeUnusable(this ILogger log, string mountPoint, string reason);
 
@@ -139,8 +139,8 @@ internal static partial class WinFspMessages
     [LoggerMessage(
         3213,
         LogLevel.Warning,
-        "The mount waits until the leader and all Linux nodes have responded or are fenced. Run \"scoutfs status\" on "
-        + "the leader to find unresponsive nodes")]
+        "The mount waits for the leader or a Linux node to respond or be fenced. Run \"scoutfs status\" on the "
+        + "leader to find unresponsive nodes")]
     public static partial void MountWaitsForNodes(this ILogger log);
 
     [LoggerMessage(

@@ -197,8 +197,15 @@ internal sealed class ChangeRequests(IMountedNode node, IBlockDevice meta, Clust
                 return [new SettingChange(SettingNames.Revoked, Encoding.UTF8.GetBytes(string.Join('\n', revoked)))];
             },
             cancellationToken);
-        if (!change.IsDryRun)
-            others = await RequireUnmountedAsync();
+        try
+        {
+            others = change.IsDryRun ? others : await RequireUnmountedAsync();
+        }
+        catch (NodeException failure)
+        {
+            throw new NodeException($"The change is stored. {failure.Message}", failure.ExitCode);
+        }
+
         return $"The revoked names {(change.IsDryRun ? "would be" : "are")}: "
             + $"{string.Join(", ", revoked.DefaultIfEmpty("none"))}. "
             + $"The certificates of the mounted nodes have the names {others}.";

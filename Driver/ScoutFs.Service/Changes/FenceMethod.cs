@@ -23,6 +23,8 @@ namespace ScoutFs.Service.Changes;
 internal sealed class FenceMethod(
     MountConfiguration plan, FenceCoordinator fences, GrpcNodeNetwork network, IBlockDevice meta, ILogger log)
 {
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
+
     private volatile TaskCompletionSource _replaced = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Creates the agent that options select.</summary>
@@ -51,10 +53,22 @@ internal sealed class FenceMethod(
             || (await StandaloneOwnership.InspectAsync(meta, cancellationToken)).Use is not { } use)
             return;
         var hosts = FenceTargets.Of(use.Quorum.Slots.Select(static one => one.Slot), use.Holders);
-        var checks = await FenceSurvey.CheckAsync(
-            agent, hosts.Where(host => host.Address != slot.Address), cancellationToken);
-        if (checks.Results.FirstOrDefault(static check => check.Verdict >= FenceVerdict.Failed) is { } failed)
-            throw new NodeException(failed.Text);
+        var others = hosts.Where(host => host.Address != slot.Address).ToList();
+        var checks = await FenceSurvey.CheckAsync(agent, others, cancellationToken);
+        foreach (var (host, result) in others.Zip(checks.Results))
+        {
+            var check = new FenceCheck(result.Verdict, result.Text) { IsReportedOff = result.IsReportedOff };
+            if (check.IsReportedOff && await IsRunningAsync(host.Address))
+                check = check.OfRunningHost();
+            if (check.Verdict >= FenceVerdict.Failed)
+                throw new NodeException(check.Text);
+        }
+
+        // A voter answers an empty request without using its agent.
+        async Task<bool> IsRunningAsync(uint address) =>
+            use.Quorum.Slots.Where(one => one.Slot.Address == address && !QuorumSnapshot.HasLinux(one.Block))
+                .Select(static one => one.Slot).ToList() is [var voter, ..]
+            && await network.CheckFencesAsync(voter, new FenceCheckRequest(), ProbeTimeout) is not null;
     }
 
     /// <summary>Uses the method and timeouts of stored settings. Calls must not overlap.</summary>

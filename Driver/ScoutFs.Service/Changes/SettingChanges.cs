@@ -38,15 +38,19 @@ internal static class SettingChanges
     /// <exception cref="NodeException">A node has not confirmed it.</exception>
     public static async Task<string?> PublishAsync(ClusterNode node, CancellationToken cancellationToken)
     {
-        var responses = await RequestReloadAsync(node, "", cancellationToken);
-        if (Array.Find(responses, static one => !one.Response.IsDone).Response is { } refusal)
+        try
+        {
+            var responses = await RequestReloadAsync(node, "", cancellationToken);
+            return Array.Find(responses, static one => !one.Response.IsDone).Response is { } refusal
+                ? throw new NodeException(refusal.Text)
+                : DescribeSkipped(responses);
+        }
+        catch (NodeException failure)
         {
             throw new NodeException(
-                $"The change is stored, but not every node has confirmed it. {refusal.Text} Do not rely on it yet. "
+                $"The change is stored, but not every node has confirmed it. {failure.Message} Do not rely on it yet. "
                 + "Check the nodes with \"scoutfs status\", and repeat the command.");
         }
-
-        return DescribeSkipped(responses);
     }
 
     /// <summary>A message that names the mounts that were not asked; null if there are none.</summary>

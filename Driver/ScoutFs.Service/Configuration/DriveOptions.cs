@@ -44,7 +44,7 @@ internal static class DriveOptions
             "mounts as the network share \\\\scoutfs\\NAME, for which a group policy can turn off thumbnails"),
         Switch(
             "kernel_cache", (drive, value) => drive with { IsCached = value }, drive => drive.IsCached,
-            "caches file data in the system cache, standalone only; a crash loses recent writes"),
+            "caches file data in the system cache, only standalone and with WinFsp 2.2; a crash loses recent writes"),
         new(
             "sector_bytes",
             "512 or 4096",
@@ -96,7 +96,8 @@ internal static class DriveOptions
         List(
             "always_recall", (drive, value) => drive with { AlwaysRecallPrograms = value },
             drive => drive.AlwaysRecallPrograms,
-            "programs whose opens, reads and writes wait for a recall without a time limit") with { Default = "none" },
+            "programs whose reads and writes, and opens on the wait volume, wait for a recall without a time limit; "
+            + "never_recall takes precedence") with { Default = "none" },
         Switch(
             "wait_volume", (drive, value) => drive with { UsesWaitVolume = value }, drive => drive.UsesWaitVolume,
             "lets opens wait for recalls on a second, hidden volume"),

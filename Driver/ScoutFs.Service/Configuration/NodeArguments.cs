@@ -64,7 +64,8 @@ internal sealed class NodeArguments
     private readonly Option<string?> _metrics = new("--metrics-address")
     {
         Description = "Also serves /healthz and /metrics on this address, such as 127.0.0.1:9117. Any but a "
-            + "loopback address needs the metrics keys of the configuration. Default: only on the socket.",
+            + "loopback address needs the metrics keys of the configuration. Default: the volume's metricsAddress, "
+            + "otherwise only on the socket.",
         HelpName = "ADDRESS:PORT",
     };
 

@@ -28,7 +28,7 @@ internal static class NodeOptionTable
             + "apply"),
         NodeOption.Flag(
             "cluster", options => options with { IsCluster = true }, options => options.IsCluster,
-            "cluster mode: other nodes may mount the volume at the same time; every node needs this option"),
+            "cluster mode: other nodes may mount the volume at the same time; every user-mode node needs this option"),
         new(
             "cluster_ca", "a path",
             (options, text) => text.Length > 0 ? options with { AuthorityPath = text } : null,
@@ -67,15 +67,19 @@ internal static class NodeOptionTable
                 && NameOf(fence) == text ? options with { Fence = fence } : null,
             options => options.IsCluster ? NameOf(options.Fence) : null)
         {
-            Meaning = "how unresponsive nodes are fenced, the same on all nodes: by an administrator's confirmation, "
-                + "by SCSI persistent reservations, by powering off through Redfish, by a program, or not at all "
-                + "(tests only)",
+            Meaning = "how unresponsive nodes are fenced, the same on all user-mode nodes: by an administrator's "
+                + "confirmation, by SCSI persistent reservations, by powering off through Redfish, by a program, or "
+                + "not at all (tests only)",
             Default = "the value stored in the volume, otherwise confirm",
         },
         new(
             "fence_program", "an absolute path",
             (options, text) => Path.IsPathFullyQualified(text) ? options with { FenceProgram = text } : null,
-            options => options.FenceProgram) { Meaning = "the program that fence=program runs" },
+            options => options.FenceProgram)
+        {
+            Meaning = "the program that fence=program runs; if that method comes from the volume, the default is "
+                + "fence or fence.exe beside the configuration file",
+        },
         new(
             "fence_redfish", "an absolute path",
             (options, text) => Path.IsPathFullyQualified(text) ? options with { RedfishFile = text } : null,
@@ -110,8 +114,8 @@ internal static class NodeOptionTable
             "storage_timeout_ms", 0, 3_600_000,
             (options, value) => options with { StorageTimeoutMs = (int)value },
             options => options.IsCluster ? (ulong)options.StorageTimeoutMs : null,
-            "time that a cluster node's I/O may hang or fail, while the other nodes could continue without it, "
-            + "before it isolates itself; 0: no limit")
+            "time that a cluster node's I/O may hang or fail, while other user-mode nodes could continue without "
+            + "it, before it isolates itself; 0: no limit")
             with { Default = "40000; on Windows, 10 s more than a path failover can take" },
         NodeOption.Number(
             "exit_when_isolated", 0, 1,
@@ -160,8 +164,8 @@ internal static class NodeOptionTable
             "quorum_heartbeat_timeout_ms", 2000, 60_000,
             (options, value) => options with { HeartbeatTimeoutMs = (int)value },
             options => (ulong)options.HeartbeatTimeoutMs,
-            "time without a heartbeat from the leader before an election starts, in cluster mode; it starts earlier "
-            + "if the leader is found to have exited"),
+            "time without a heartbeat from the leader before an election can start, in cluster mode; it starts "
+            + "earlier if the leader is found to have exited"),
         NodeOption.Number(
             "quorum_slot_nr", 0, 14,
             (options, value) => options with { QuorumSlot = (int)value },
@@ -219,8 +223,8 @@ internal static class NodeOptionTable
             "atime_refresh_s", 1, 86_400,
             (options, value) => options with { UnseenReadsSec = (int)value },
             options => (ulong)options.UnseenReadsSec,
-            "Linux, as root: interval at which cached pages are dropped, so that files that are read only from the "
-            + "page cache still get atime updates") with { OldName = "unseen_reads_s" },
+            "Linux, as root with CAP_DAC_READ_SEARCH: interval at which cached pages are dropped, so that files that "
+            + "are read only from the page cache still get atime updates") with { OldName = "unseen_reads_s" },
         NodeOption.Number(
             "scrub_interval_days", 0, 3650,
             (options, value) => options with { ScrubIntervalDays = (int)value },

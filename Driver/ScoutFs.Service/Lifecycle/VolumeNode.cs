@@ -511,11 +511,17 @@ internal sealed class VolumeNode : IAsyncDisposable
     /// <summary>Returns space usage, or the last known values if the leader does not respond.</summary>
     public async Task<Space> GetSpaceAsync(CancellationToken cancellationToken)
     {
+        using var timeout = new CancellationTokenSource(SpaceTimeout, _time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        return await ReadSpaceAsync(either.Token);
+    }
+
+    /// <summary>The same, but it waits for the leader until the caller cancels it or the mount ends.</summary>
+    public async Task<Space> ReadSpaceAsync(CancellationToken cancellationToken)
+    {
         if (Mount is { } mount && Condition.State == NodeState.Mounted)
         {
-            using var timeout = new CancellationTokenSource(SpaceTimeout, _time);
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-            var (error, space) = await mount.FileSystem.GetSpaceAsync(either.Token);
+            var (error, space) = await mount.FileSystem.GetSpaceAsync(cancellationToken);
             if (error == FsError.None)
             {
                 Volatile.Write(ref _space, new Space

@@ -50,7 +50,9 @@ internal static partial class NodeMessages
     public static partial void FenceFailed(
         this ILogger log, ulong rid, string address, string agent, string result);
 
-    [LoggerMessage(2140, LogLevel.Warning, "Mount {Rid:x16} was declared dead but is alive; ignoring the declaration")]
+    [LoggerMessage(2140, LogLevel.Warning,
+        "Mount {Rid:x16} was declared dead but is alive. The declaration is withdrawn, but the leader may already "
+        + "have acted on it")]
     public static partial void ConfirmationRefuted(this ILogger log, ulong rid);
 
     [LoggerMessage(2040, LogLevel.Information,
@@ -156,7 +158,7 @@ internal static partial class NodeMessages
         this ILogger log, string meta, string mountPoint, string transport, string role, ulong term, string options);
 
     [LoggerMessage(2103, LogLevel.Error,
-        "The mount is isolated; all operations that the OS cannot serve from its cache fail until it is unmounted: "
+        "The mount is isolated; operations that the OS cannot serve from its cache fail until it is unmounted: "
         + "{Reason}")]
     public static partial void Isolated(this ILogger log, string reason);
 
@@ -218,7 +220,7 @@ internal static partial class NodeMessages
     [LoggerMessage(4113, LogLevel.Error, "The volume is full: {Refusal}")]
     public static partial void SpaceRefused(this ILogger log, string refusal);
 
-    [LoggerMessage(4109, LogLevel.Warning, "{Device} is too small: no files can be created on this volume")]
+    [LoggerMessage(4109, LogLevel.Warning, "{Device} is too small: few or no files can be created on this volume")]
     public static partial void TooSmall(this ILogger log, string device);
 
     [LoggerMessage(2200, LogLevel.Information, "The cluster was changed: {Result}")]

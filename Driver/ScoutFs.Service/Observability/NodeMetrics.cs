@@ -21,7 +21,7 @@ internal sealed class NodeMetrics : IDisposable
     /// <summary>The metric that says how old the values of the instruments are.</summary>
     public static readonly (string Name, string Description) Stale = (
         "scoutfs_metrics_stale_seconds",
-        "How long the mount has not answered a request for its metrics; 0 if all values are current.");
+        "Age of a request for metrics that the mount has not answered; 0 if there is none.");
 
     // A scrape waits for both in turn. The leader reports the space, so it is the first value to be late.
     private static readonly TimeSpan SpaceTimeout = TimeSpan.FromMilliseconds(500);
@@ -36,7 +36,7 @@ internal sealed class NodeMetrics : IDisposable
     public NodeMetrics(VolumeNode node, TimeProvider time)
     {
         _node = node;
-        _space = new(new Space(), () => _node.GetSpaceAsync(CancellationToken.None), SpaceTimeout, time);
+        _space = new(new Space(), () => _node.ReadSpaceAsync(CancellationToken.None), SpaceTimeout, time);
         _samples = new([], () => Task.FromResult(MetricsText.Read(_meter)), SamplesTimeout, time);
         _ = _meter.CreateObservableGauge(
             "healthy",
@@ -175,7 +175,7 @@ internal sealed class NodeMetrics : IDisposable
             new("rid", wait.Request.Rid.ToString("x16", CultureInfo.InvariantCulture)),
             new("reason", wait.Request.Reason),
             new("agent", _node.Fences!.Agent.Name),
-            new("last", wait.Result.Length > 0 ? "failed" : "none")));
+            new("last", wait.TryCount > 0 && wait.Result.Length > 0 ? "failed" : "none")));
 
     private IEnumerable<Measurement<long>> ReadMemory()
     {

@@ -19,7 +19,8 @@ internal static partial class SupervisorMessages
     [LoggerMessage(2023, LogLevel.Information, "The node of {Volume} exited with code {Code}")]
     public static partial void VolumeEnded(this ILogger log, string volume, int code);
 
-    [LoggerMessage(2024, LogLevel.Information, "An administrator unmounted {MountPoint}; it is no longer supervised")]
+    [LoggerMessage(2024, LogLevel.Information,
+        "An administrator asked to unmount {MountPoint}; it is no longer supervised")]
     public static partial void VolumeReleased(this ILogger log, string mountPoint);
 
     [LoggerMessage(2025, LogLevel.Information, "scoutfs-archiver: {Line}")]

@@ -5,7 +5,8 @@ namespace ScoutFs.Service.Windows;
 /// <summary>Log messages of the ID mapping. The numbers are Windows event IDs: never change or reuse one.</summary>
 internal static partial class IdMapMessages
 {
-    [LoggerMessage(3302, LogLevel.Warning, "Cannot refresh UIDs and GIDs; keeping the previous mappings. {Reason}")]
+    [LoggerMessage(3302, LogLevel.Warning,
+        "Cannot refresh some UIDs and GIDs; keeping their last known mappings. {Reason}")]
     public static partial void IdsNotRefreshed(this ILogger log, string reason);
 
     [LoggerMessage(3303, LogLevel.Warning,

@@ -58,7 +58,7 @@ internal sealed class IdMapUpkeep(
         ? $"This node is in the domain {ids.DomainSid}, but gives its accounts the UIDs and GIDs of {other}, "
             + "so unrelated accounts with the same RID own each other's files. Give each domain its own IDs with "
             + "\"scoutfs id-map --ids\" (docs/how-to/map-windows-users.md). If no file has such an ID of the other "
-            + $"domain, run \"scoutfs id-map --forget {other}\" instead."
+            + $"domain, run \"scoutfs id-map --forget {other} MOUNTPOINT\" instead."
         : string.Join(", ", ids.Directory.Overlapping) is { Length: > 0 } trusted
             ? $"The trusted domains {trusted} share their UIDs and GIDs, so unrelated accounts with the same RID own "
                 + "each other's files. Give each its own trustPosixOffset in Active Directory."

@@ -67,11 +67,13 @@ internal sealed partial class ReferencePageTests
         ("archive.maxDelaySeconds", "How long further changes can postpone the copy of a file. 0: five times "
             + "`quietSeconds` but at least 30 seconds for the first copy, then one copy a day.", null),
         ("archive.exclude", "Names (`*.tmp`) and paths (`/scratch/*`) of files whose data is neither copied nor "
-            + "released, with [two exceptions](archiver-behavior.md#copying).", null),
+            + "released, with [two exceptions](archiver-behavior.md#copying). `scoutfs release`, `compare --restore` "
+            + "and the replication and repair of existing copies ignore it.", null),
         ("archive.parallel", "Number of files that are uploaded concurrently, besides as many "
             + "[large ones](archiver-behavior.md#copying). As many more are read back. Unless it is set, it "
             + "[grows with the latency](archiver-behavior.md#concurrency-and-memory).", null),
-        ("archive.smallFileSize", "Greatest size of a file in a container, at most `4M`. 0: no containers.", null),
+        ("archive.smallFileSize", "Greatest size of a file that archiving packs into a container, at most `4M`. "
+            + "0: it packs none.", null),
         ("archive.containerSize", "Greatest size of a [container](archive-layout.md#containers), `16M` to `4G`. It "
             + "takes effect from archive format 4.", null),
         ("archive.readBack", "Reads and verifies each new copy before it is recorded, unless the store makes it "
@@ -93,7 +95,8 @@ internal sealed partial class ReferencePageTests
             + "the file's rule allows. `compare --restore` needs only one, and `scoutfs release` none.", null),
         ("release.stores", "Names of stores that must be among them.", null),
         ("release.linuxReadersServed", "Releases files even if kernel-module nodes run no forwarder, which `status` "
-            + "then omits. Set it only if another agent stages files for those nodes.", null),
+            + "then omits, unless the forwarder has crashed. Set it only if another agent stages files for those "
+            + "nodes.", null),
         ("policies[].path", "Directory that the policy applies to, from the root of the volume.", "required"),
         ("policies[].release", "`false` prevents releases below the directory, unless a more specific policy or "
             + "rule overrides it. `compare --restore` and the low-level `scoutfs release` ignore it.", "inherited"),
@@ -109,12 +112,12 @@ internal sealed partial class ReferencePageTests
         ("recall.last", "Names of applications on this node whose queued recalls start last. They get no "
             + "[folder readahead](archiver-behavior.md#reading-a-folder).", null),
         ("scrub.everyHours", "Least time between the starts of background [scrubs](archiver-behavior.md#scrub), "
-            + "which verify the copies. 0: never.", null),
+            + "which verify the copies. 0: never. In a cluster, one archiver's value applies.", null),
         ("scrub.bandwidth", "Bytes of file data per second that each archiver's scrub verifies in all stores and the "
             + "volume together. 0: unlimited.", null),
         ("scrub.online", "The scrub also compares online files with the checksums of their copies.", null),
         ("clean.everyHours", "Interval at which `run` deletes expired copies; at most an hour after a failure, or "
-            + "while the first store is full. 0: never.", null),
+            + "while the first store is full. 0: never. In a cluster, one archiver's value applies.", null),
         ("clean.keepDays", "The least time that recorded copies of deleted or overwritten data stay, except after "
             + "`retire --now`. The first value can replace the default; then the "
             + "[longest](../how-to/run-the-archiver.md#change-the-retention) applies. "
@@ -175,8 +178,8 @@ internal sealed partial class ReferencePageTests
     [
         ($"{group}.name", "Name of the store in policies, commands and messages.", name),
         ($"{group}.directory", "Absolute path of a directory store. Give this, `s3.bucket` or `azure.url`.", null),
-        ($"{group}.bandwidth", "Bytes per second of file data for one process, at least `64K`. It does not limit "
-            + "the tape mover.", "unlimited"),
+        ($"{group}.bandwidth", "Bytes per second of file data for one process, at least `64K`; 0: unlimited. "
+            + "It does not limit the tape mover.", "unlimited"),
         ($"{group}.cold", "Treats all copies as [cold](archiver-behavior.md#cold-storage), as for tape behind a "
             + "gateway.", "`false`"),
         ($"{group}.s3.bucket", "Bucket of an S3 store.", null),

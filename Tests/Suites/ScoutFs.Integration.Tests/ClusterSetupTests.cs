@@ -401,6 +401,19 @@ internal sealed class ClusterSetupTests
         Assert.That(error.ToString(), Does.Match("(?m)^Mounting: .*leader"));
     }
 
+    [Test]
+    public async Task Init_RepeatedWithAnotherFenceProgram_NamesTheEntryThatOverridesIt()
+    {
+        await InitWithOwnProgramAsync("fence_timeout_s=7");
+        string usual = Path.Combine(_first.Folder, "fence");
+        File.Copy(Path.Combine(_first.Folder, "own-fence"), usual);
+        string files = _first.Files;
+
+        (await _first.InitAsync(_nodes.Split(',')[0], "-A", Slot0, NoService, "--fence-program", usual)).ExpectFailure(
+            "init failed: File exists (17)", "own-fence");
+        Assert.That(_first.Files, Is.EqualTo(files));
+    }
+
     // The program is not at the default path, so the only node gets fence=program as its own option.
     private async Task InitWithOwnProgramAsync(string options)
     {

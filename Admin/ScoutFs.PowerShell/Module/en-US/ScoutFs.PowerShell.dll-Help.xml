@@ -4327,13 +4327,13 @@
     <command:details>
       <command:name>Get-ScoutFsTapeJob</command:name>
       <maml:description>
-        <maml:para>Lists the running jobs, and those that have finished without their commands in 30 days.</maml:para>
+        <maml:para>Lists the running jobs, and for at least 30 days those that outlasted their commands.</maml:para>
       </maml:description>
       <command:verb>Get</command:verb>
       <command:noun>ScoutFsTapeJob</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Lists the running jobs, and those that have finished without their commands in 30 days.</maml:para>
+      <maml:para>Lists the running jobs, and for at least 30 days those that outlasted their commands.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -5274,7 +5274,7 @@
       <command:noun>ScoutFsVolume</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Creates a volume on two devices. All data on them is lost. Devices with a known signature are rejected unless -Force is given.</maml:para>
+      <maml:para>Creates a volume on two devices. Treat all data on them as lost. Devices with a known signature are rejected unless -Force is given.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -5347,7 +5347,7 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Force</maml:name>
         <maml:description>
-          <maml:para>Overwrite any data on the devices, unless a running node is found to use them.</maml:para>
+          <maml:para>Accept devices that contain data. Devices that are found to be in use are still rejected.</maml:para>
         </maml:description>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">

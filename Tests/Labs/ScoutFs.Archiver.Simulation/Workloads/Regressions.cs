@@ -201,6 +201,9 @@ internal sealed class Regressions(World world)
         await ExpectAsync(0, node.Clean());
         if (await new Request(node, "retention").RunAsync(world) is var shown && !shown.Prints("for 365 days"))
             throw new ViolationException("the owner of an encrypted store has shortened the retention", $"{shown}");
+        shown = await new Request(node with { KeepDays = 400 }, "retention").RunAsync(world);
+        if (!shown.Prints("data for 365 days") || !shown.Prints("to 400 days"))
+            throw new ViolationException("a period that is only configured is shown as recorded", $"{shown}");
     }
 
     private async Task CleanWithUnreadableRetentionAsync()

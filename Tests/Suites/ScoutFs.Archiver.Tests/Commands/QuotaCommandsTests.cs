@@ -2,6 +2,7 @@ using System;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
+using ScoutFs.Archiver.Accounting;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Tests.Simulated;
@@ -38,6 +39,21 @@ internal sealed class QuotaCommandsTests
         var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
         Assert.That(await site.CommandAsync("run --once"), Is.Zero);
         Assert.That(await site.CommandAsync("usage --set-depth 1"), Is.Zero);
+        site.Volume.Oversized = 10;
+        _ = await site.CommandAsync("run --once");
+        Assert.That((await site.CaptureAsync("usage", null, default)).Text, Does.Not.Contain("All changes are"));
+
+        site.Volume.Oversized = null;
+        Assert.That(await site.CommandAsync("run --once"), Is.Zero);
+        Assert.That((await site.CaptureAsync("usage", null, default)).Text, Does.Contain("All changes are counted"));
+    }
+
+    [Test]
+    public async Task Backfill_WhileAFileFails_StaysUnfinished()
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        Assert.That(await site.CommandAsync("run --once"), Is.Zero);
+        await FolderRecount.InvalidateAsync(site.Volume, default);
         site.Volume.Oversized = 10;
         _ = await site.CommandAsync("run --once");
         Assert.That((await site.CaptureAsync("usage", null, default)).Text, Does.Not.Contain("All changes are"));

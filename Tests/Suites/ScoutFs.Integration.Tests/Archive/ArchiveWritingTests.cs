@@ -416,7 +416,9 @@ internal sealed class ArchiveWritingTests : MountedVolumeFixture
     [Test]
     public async Task Counters_OfAMount_AreListedByName()
     {
+        var namesake = Directory.CreateDirectory(Path.Combine(Mount, "counters"));
         string[] lines = (await PrintAsync("counters", Mount)).Split('\n')[..^1];
+        namesake.Delete();
         Assert.That(lines, Is.Ordered.Using((System.Collections.IComparer)StringComparer.Ordinal));
         Assert.That(lines, Has.Length.GreaterThan(200).And.Some.Matches("^alloc_alloc_meta +[1-9]"));
         (await CliRun.RunAsync("counters", "/nowhere")).ExpectFailure(
