@@ -85,6 +85,8 @@ internal static class RunCommand
                 : await service.OpenAsync(cancellationToken);
             if (session is null)
                 return;
+            if (isOnce)
+                session.BeginJournal(Actor.Archiver);
 
             var (archiveId, volume) = (session.Stores.ArchiveId, session.Settings.Volume);
             string file = config ?? ArchiverConfiguration.DefaultFile;

@@ -182,6 +182,9 @@ public sealed class WinFspMount : IAsyncDisposable
     /// <summary>Completes when WinFsp stops sending requests.</summary>
     public Task Completion => _stopped.Task;
 
+    /// <summary>Why the unmount may have dropped modified pages; empty if it has not.</summary>
+    public string FlushFailure { get; private set; } = "";
+
     /// <summary>Mounts the filesystem. The drive is usable when the task completes.</summary>
     /// <param name="fs">The filesystem of a mounted volume.</param>
     /// <param name="options">Mount point and options.</param>
@@ -404,6 +407,8 @@ public sealed class WinFspMount : IAsyncDisposable
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or TimeoutException)
         {
             _log.NotFlushed(MountPoint, exception.Message);
+            if (_operations.MayHaveDirtyPages())
+                FlushFailure = $"Stores to mapped files may be lost, because a flush failed: {exception.Message}";
         }
     }
 

@@ -35,6 +35,9 @@ internal interface IFrontEnd : IAsyncDisposable
     /// <summary>Completes when the filesystem has been unmounted, by any means, and can no longer be used.</summary>
     Task Completion { get; }
 
+    /// <summary>After the disposal: why changes in the OS cache may not have arrived; empty if none is known.</summary>
+    string FlushFailure => "";
+
     /// <summary>Controls the OS caches of its files.</summary>
     IPageCacheControl Caches { get; }
 

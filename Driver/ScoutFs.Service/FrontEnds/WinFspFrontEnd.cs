@@ -49,6 +49,9 @@ internal sealed class WinFspFrontEnd : IFrontEnd
     public Task Completion => _mount.Completion;
 
     /// <inheritdoc/>
+    public string FlushFailure => _mount.FlushFailure;
+
+    /// <inheritdoc/>
     public RequestStatistics Statistics => _mount.Requests;
 
     /// <inheritdoc/>

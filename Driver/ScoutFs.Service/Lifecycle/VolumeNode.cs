@@ -322,6 +322,8 @@ internal sealed class VolumeNode : IAsyncDisposable
         bool isClosed = await _shutdown.CloseAsync(frontEnd) && hasNoCalls;
         string failure = await _shutdown.ReleaseVolumeAsync(isClosed, leaveNow.Token);
         if (failure.Length == 0)
+            failure = frontEnd.FlushFailure;
+        if (failure.Length == 0)
             _log.Left();
         else
             _log.NotLeft(failure);

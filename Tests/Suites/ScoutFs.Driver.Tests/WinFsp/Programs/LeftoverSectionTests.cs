@@ -49,6 +49,19 @@ internal sealed class LeftoverSectionTests : PacedDriveFixture
     }
 
     [Test]
+    public void Unmount_WithAWritableView_ReportsAFailedFlush([Values] bool fails)
+    {
+        Write(@"X:\f", "old");
+        var mount = Mount;
+        Assert.That(Map(Kernel, ReadWrite, closes: true).Write(0, Name("new")), Is.Zero);
+        if (fails)
+            mount.FlushVolume = static _ => throw new IOException("The device is not ready");
+        var unmounting = UnmountAsync().AsTask();
+        Clock.Until(() => unmounting.IsCompleted);
+        Assert.That(mount.FlushFailure, fails ? Does.Contain("may be lost") : Is.Empty);
+    }
+
+    [Test]
     public async Task Agent_WithALeftoverSection_GetsTheVersionOfItsStoresAndReleases()
     {
         Write(@"X:\f", "old");
