@@ -126,9 +126,12 @@ internal sealed class StoreSteps(World world, SeededRun run)
             throw new ViolationException("a verified store cannot be removed", $"{refusal}");
     }
 
-    // No step retires the volume of a failed rebuild.
+    // No step retires the volume of a failed rebuild, or the number that a volume has left before it was archived.
     private bool NeedsRetirement(Invocation refusal) =>
-        refusal.Prints("is not fully archived") && world.Guarantees.Destroyed.Count > 0;
+        refusal.Prints("is not fully archived") && (world.Guarantees.Destroyed.Count > 0
+            || run.OnePerVolume.All(node => NumberOf(node) is { } number && !refusal.Prints($"{number} is not fully")));
+
+    private string? NumberOf(Node node) => world.Numbers.GetValueOrDefault(node.Volume);
 
     // Returns the command that has objected. Otherwise the store is erased, which must lose nothing.
     private async Task<Invocation?> TryRemoveAsync(Node node, SimStore store)
@@ -181,7 +184,5 @@ internal sealed class StoreSteps(World world, SeededRun run)
         }
 
         return null;
-
-        string? NumberOf(Node node) => world.Numbers.GetValueOrDefault(node.Volume);
     }
 }
