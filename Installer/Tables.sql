@@ -26,17 +26,13 @@ INSERT INTO `InstallExecuteSequence` (`Action`, `Sequence`) VALUES ('MsiConfigur
 -- wixl ignores Vital (0x8000), without which an installation can succeed although it could not create the service.
 UPDATE `ServiceInstall` SET `ErrorControl` = 32769 WHERE `ServiceInstall` = 'Service';
 
--- Only administrators may access the configuration, which controls a SYSTEM service, and the logs, which contain file
--- names. The folder is permanent: 0x10.
+-- CONFIGDIR must have no row here: a new owner and DACL would hide from HostFolder.Secure that a user prepared it.
 CREATE TABLE `MsiLockPermissionsEx` (
   `MsiLockPermissionsEx` CHAR(72) NOT NULL, `LockObject` CHAR(72) NOT NULL, `Table` CHAR(32) NOT NULL,
   `SDDLText` CHAR(0) NOT NULL, `Condition` CHAR(255) PRIMARY KEY `MsiLockPermissionsEx`);
-INSERT INTO `MsiLockPermissionsEx` (`MsiLockPermissionsEx`, `LockObject`, `Table`, `SDDLText`)
-  VALUES ('Configuration', 'CONFIGDIR', 'CreateFolder', 'O:BAD:PAI(A;OICI;FA;;;SY)(A;OICI;FA;;;BA)');
-UPDATE `Component` SET `Attributes` = 272 WHERE `Component` = 'Configuration';
 
 -- Users may only read and execute in the program folder, wherever it is: the service loads libraries from it as SYSTEM.
--- Both descriptors set the owner, because an owner can always change the DACL.
+-- The descriptor sets the owner, because an owner can always change the DACL.
 INSERT INTO `MsiLockPermissionsEx` (`MsiLockPermissionsEx`, `LockObject`, `Table`, `SDDLText`) VALUES
   ('Programs', 'INSTALLDIR', 'CreateFolder', 'O:BAD:PAI(A;OICI;FA;;;SY)(A;OICI;FA;;;BA)(A;OICI;0x1200a9;;;BU)');
 

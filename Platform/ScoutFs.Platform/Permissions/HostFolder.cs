@@ -37,6 +37,10 @@ public static class HostFolder
         }
 
         TrustedPaths.CreateDirectory(path, Role);
+
+        // Users must not read the keys and logs either. This comes last, because it rewrites what the entries inherit.
+        if (OperatingSystem.IsWindows() && Environment.IsPrivilegedProcess)
+            Protect(path);
     }
 
     // Descends only into directories that no other account can change, so none can redirect it.
