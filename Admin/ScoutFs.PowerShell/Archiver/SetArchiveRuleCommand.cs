@@ -44,7 +44,7 @@ public sealed class SetArchiveRuleCommand : ArchiveRuleCmdlet
     public string? Copy { get; set; }
 
     /// <summary>The stores that get copies, or all.</summary>
-    [Parameter(HelpMessage = "The stores that get copies, or all. The first store gets all files.")]
+    [Parameter(HelpMessage = "The stores that get copies, or all. The archive's first store gets every copy.")]
     public string[]? Store { get; set; }
 
     /// <summary>For how long deleted and overwritten files are kept, such as 90d or 10y.</summary>

@@ -42,6 +42,10 @@ internal sealed class StoreException(string message, bool isMissing = false, Exc
     /// <summary>The store has no usable object of this key.</summary>
     public bool IsLoss => IsMissing || IsUnreadable;
 
+    /// <summary>A store has answered, but has the requested part of the object damaged. Other parts may be readable.
+    /// </summary>
+    public bool IsOfPart { get => field || IsUnreadable; init; }
+
     /// <summary>The credentials lack the permission.</summary>
     public bool IsDenied { get; init; }
 

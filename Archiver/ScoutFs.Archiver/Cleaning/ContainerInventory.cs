@@ -71,7 +71,7 @@ internal sealed class ContainerInventory(ArchiveView store, Action<string> damag
 
             // A truncated gzip stream ends without an error.
             if (!found.Lengths.TryGetValue(generation, out long length)
-                || length == ContainerImage.LengthOf(members))
+                || await store.HasLengthAsync(key, length, ContainerImage.LengthOf(members), cancellationToken))
                 return new ContainerCandidate(found, key, members);
             throw new DamagedCopyException($"The length of {key} in {store.Name} does not match its index.");
         }

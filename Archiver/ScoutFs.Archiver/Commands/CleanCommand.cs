@@ -27,7 +27,7 @@ internal static class CleanCommand
             + "them beyond the retention period. Data in a container stays until that is repacked or deleted, and "
             + "data on tape until the cartridge is reused. \"run\" cleans too; see clean.everyHours.");
         _ = command.AddConfig();
-        var dryRun = command.AddFlag("--dry-run", "List what would be deleted, but delete nothing.");
+        var dryRun = command.AddFlag("--dry-run", "List what is due for deletion, but delete nothing.");
         var list = command.AddFlag("--list", "List what is deleted.");
         var trust = command.AddFlag(
             "--trust-clock",

@@ -79,10 +79,14 @@ internal static class PolicyCommands
             "never, when-full, or an age such as 12h or 30d: a file is due for release so long after its last "
             + "recorded use, however full the volume is.");
         var copy = command.AddValue<string?>(
-            "--copy", "yes|no", "Whether the data of the files is archived; yes does not override archive.exclude.");
+            "--copy",
+            "yes|no",
+            "Whether the data of the files is archived: no works like archive.exclude, which yes does not override.");
         _ = copy.AcceptOnlyFromAmong("yes", "no");
         var stores = command.AddValue<string?>(
-            "--stores", "NAMES", "The stores that get copies, separated by commas, or all. The first store gets all.");
+            "--stores",
+            "NAMES",
+            "The stores that get copies, separated by commas, or all. The archive's first store gets every copy.");
         var keep = command.AddValue<string?>(
             "--keep", "AGE", "A longer retention period for deleted and overwritten files, such as 90d or 10y.");
         var (dryRun, json) = AddCommon(command);

@@ -27,7 +27,8 @@ internal static class RetentionCommand
             "retention",
             "Shows or changes how long the archive keeps deleted and overwritten data, for all of its volumes. A "
             + "rule's --keep can lengthen that period for its files. Only this command shortens a period that it or "
-            + "clean.keepDays has set. It then lists what expires for this volume, and logs the totals.");
+            + "clean.keepDays has set. It then lists what expires for this volume, and logs the totals. "
+            + "\"retire --now\" waives the period for a clone or a drill.");
         _ = command.AddConfig();
         var days = command.AddValue<int?>(
             "--keep-days",

@@ -29,9 +29,9 @@ internal static class RunCommand
         var command = new ArchiverCommand(
             host,
             "run",
-            "Archives, releases and recalls until Ctrl-C or SIGTERM. Without --once or --dry-run, it waits for a "
-            + "missing volume or store. Start one on each node that mounts the volume: they share the work, and each "
-            + "serves the recalls of its own node.");
+            "Archives, releases and recalls until Ctrl-C or SIGTERM. Without --once or --dry-run, it waits "
+            + "until the volume and a store are available. Start one on each node that mounts the volume: they share "
+            + "the work, and each serves the recalls of its own node.");
         var config = command.AddConfig();
         var once = command.AddFlag(
             "--once", "Copy the current changes, release files if necessary, and exit. Recalls are not served.");

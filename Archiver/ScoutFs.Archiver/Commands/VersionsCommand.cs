@@ -21,7 +21,7 @@ internal static class VersionsCommand
             host, "versions", "Lists the archived versions of files, including deleted files.");
         var paths = command.AddPaths(
             ArgumentArity.OneOrMore,
-            "Paths of the volume, which need not exist. A directory stands for all files below it.");
+            "Paths of the volume, which need not exist. A directory stands for the files below it.");
         var deleted = command.AddFlag("--deleted", "List only deleted files, and by when they were deleted.");
         var shallow = command.AddFlag(
             "--no-recurse", "Of a directory, list only its own entries. Only for administrators.");

@@ -57,7 +57,7 @@ internal sealed class BulkRecall(ContentsRecall recall)
         foreach (ulong ino in left.Concat(isWhole[false].Select(file => file.Inode.Ino)))
         {
             var outcome = failure is null ? await TryRecallAsync(ino, length, end) : new RecallOutcome(ino, 0, failure);
-            failure = outcome.Failure is StoreException { IsLoss: false } outage ? outage : null;
+            failure = outcome.Failure is StoreException { IsLoss: false, IsOfPart: false } outage ? outage : null;
             done(outcome);
         }
     }
@@ -109,7 +109,7 @@ internal sealed class BulkRecall(ContentsRecall recall)
             }
             catch (Exception exception) when (exception is StoreException or DamagedCopyException)
             {
-                hasFailed = exception is StoreException { IsUnreadable: false };
+                hasFailed = exception is StoreException { IsOfPart: false };
                 return false;
             }
         }

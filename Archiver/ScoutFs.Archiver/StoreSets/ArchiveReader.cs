@@ -78,6 +78,8 @@ internal static class ArchiveReader
             : new StoreException(message)
             {
                 IsCold = cold is not null,
+                IsOfPart = failures.Exists(
+                    one => one.Cause is DamagedCopyException or StoreException { IsOfPart: true }),
                 RetryAfter = wait?.RetryAfter,
                 NeedsOperator = wait is { NeedsOperator: true },
                 NeedsMover = wait is { NeedsMover: true },

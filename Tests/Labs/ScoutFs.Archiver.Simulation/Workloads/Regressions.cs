@@ -37,7 +37,10 @@ internal sealed class Regressions(World world)
         ("failed-file", 1, one => one.ArchiveIntoFullStoreAsync()),
         ("other-settings", 1, one => one.ShortenRetentionBesideServiceAsync()),
         ("other-policies", 1, one => one.ReleaseBesideOtherPoliciesAsync()),
-        ("bad-sector", 1, one => one.RecallBesideBadSectorAsync()),
+        ("bad-sector", 1, one => one.RecallBesideBadMemberAsync("member", Fault.Unreadable, "small")),
+        ("bad-sector-beside-outage", 2, one => one.RecallBesideBadMemberAsync("member", Fault.Unreadable, "small")),
+        ("bad-member-beside-outage", 2, one => one.RecallBesideBadMemberAsync("member", Fault.Corrupt, "small")),
+        ("bad-other-beside-outage", 2, one => one.RecallBesideBadMemberAsync("small", Fault.Corrupt, "member")),
         ("state-meets-loss", 1, one => one.ListLostFileAsync()),
         ("state-after-corruption", 1, one => one.ListCorruptFileAsync()),
         ("cleaning-with-an-early-clock", 1, one => one.CleanWithEarlyClockAsync()),
@@ -373,13 +376,15 @@ internal sealed class Regressions(World world)
         own.Job.Kill();
     }
 
-    private async Task RecallBesideBadSectorAsync()
+    private async Task RecallBesideBadMemberAsync(string bad, Fault fault, string intact)
     {
         await ExpectAsync(0, _node.Release());
-        Damage("member", Fault.Unreadable);
+        Damage(bad, fault);
+        foreach (var other in world.Site.Stores.Skip(1))
+            other.IsDown = true;
         await ExpectAsync(1, _node.Recall());
-        if (Volume.Find("small")!.Offline != 0)
-            throw new ViolationException("an intact copy is not recalled", "small");
+        if (Volume.Find(intact)!.Offline != 0)
+            throw new ViolationException("an intact copy is not recalled", intact);
     }
 
     private async Task ListLostFileAsync()
