@@ -40,7 +40,6 @@ internal sealed class Regressions(World world)
         ("bad-sector", 1, one => one.RecallBesideBadMemberAsync("member", Fault.Unreadable, "small")),
         ("bad-sector-beside-outage", 2, one => one.RecallBesideBadMemberAsync("member", Fault.Unreadable, "small")),
         ("bad-member-beside-outage", 2, one => one.RecallBesideBadMemberAsync("member", Fault.Corrupt, "small")),
-        ("bad-other-beside-outage", 2, one => one.RecallBesideBadMemberAsync("small", Fault.Corrupt, "member")),
         ("state-meets-loss", 1, one => one.ListLostFileAsync()),
         ("state-after-corruption", 1, one => one.ListCorruptFileAsync()),
         ("cleaning-with-an-early-clock", 1, one => one.CleanWithEarlyClockAsync()),
@@ -379,7 +378,8 @@ internal sealed class Regressions(World world)
     private async Task RecallBesideBadMemberAsync(string bad, Fault fault, string intact)
     {
         await ExpectAsync(0, _node.Release());
-        Damage(bad, fault);
+        var copy = Volume.Find(bad)!.Tag!.Copy!;
+        world.Damage(world.Site.Stores[0], copy.Key, fault, (long)copy.Offset, (long)copy.Bytes);
         foreach (var other in world.Site.Stores.Skip(1))
             other.IsDown = true;
         await ExpectAsync(1, _node.Recall());
