@@ -45,6 +45,15 @@ on node3 "$tool connect 10.0.0.2"
 await node2 "grep 'node3 is revoked' /var/log/scoutfs/*.log"
 
 on node1 "! scoutfs cluster set-fence /mnt/archive program"
+for name in node1 node2 node4; do
+  install /dev/stdin "$LAB/$name/etc/scoutfs/fence" <<'END'
+#!/bin/sh
+# scoutfs-fence-check: 1
+echo "can fence $SCOUTFS_FENCE_CHECK_IP: the wrong VM is off."
+END
+done
+on node1 "{ scoutfs cluster set-fence /mnt/archive program || true; } 2>&1 | grep 'running, but is reported as off'"
+rm "$LAB"/node{1,2,4}/etc/scoutfs/fence
 manual tutorials/three-node-cluster "1. Write the fence program"
 for name in node2 node4; do cp -p "$LAB/node1/etc/scoutfs/fence" "$LAB/$name/etc/scoutfs"; done
 manual how-to/configure-fencing "Change the method online"
