@@ -17,7 +17,7 @@ internal sealed partial class ArchiveService
             {
                 FsError.Exists => "The new name already exists.",
                 FsError.NotFound => "The parent directory of the new name does not exist.",
-                FsError.NotPermitted => "Directories and files under retention cannot be hard-linked.",
+                FsError.NotPermitted => "Directories cannot be hard-linked.",
                 _ => null,
             };
             if (message is not null)

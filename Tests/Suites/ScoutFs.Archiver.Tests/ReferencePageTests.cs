@@ -36,7 +36,7 @@ internal sealed partial class ReferencePageTests
         ("name", "Name of this archiver among those of the volume.", "host name and mount point"),
         ("versitygw", "Honors the flags with which that S3 gateway [requests recalls](../how-to/share-over-s3.md) and "
             + "marks files that need no copy.", null),
-        ("metricsAddress", "Address and port for [metrics](metrics.md) and health. By default, any but a loopback "
+        ("metricsAddress", "IP address and port for [metrics](metrics.md) and health. By default, any but a loopback "
             + "address needs [TLS and authentication](../how-to/monitor.md#scrape-from-another-host).", null),
         ("metrics.certificate", "Absolute path of the TLS certificate for `metricsAddress`: PEM with any "
             + "intermediate certificates, or PFX without a password.", null),
@@ -56,7 +56,7 @@ internal sealed partial class ReferencePageTests
         ("alerts.summaryHour", "Local hour of the daily summary.", null),
         ("journal.keepDays", "A cleaning deletes older entries of the "
             + "[journal](../how-to/account-for-space.md#find-out-who-recalled-it) of its own volume; those of a "
-            + "retired volume with another FSID stay. 0: this node writes none.", null),
+            + "retired volume with another FSID stay. 0: this node neither writes nor deletes entries.", null),
         ("status.overdueSeconds", "The archiver is unhealthy if a file is still unarchived when it has not changed "
             + "for `archive.quietSeconds` plus this long.", null),
         ("status.recallSeconds", "The archiver is unhealthy if an operation on a user-mode node, or on one with a "
@@ -65,7 +65,8 @@ internal sealed partial class ReferencePageTests
         .. StoreKeys("stores[]", "required"),
         ("archive.quietSeconds", "A file is copied when it has not changed for this long.", null),
         ("archive.maxDelaySeconds", "How long further changes can postpone the copy of a file. 0: five times "
-            + "`quietSeconds` but at least 30 seconds for the first copy, then one copy a day.", null),
+            + "`quietSeconds` but at least 30 seconds for the first copy, then about one copy a day, or one every "
+            + "2.5 times `quietSeconds` if that is longer.", null),
         ("archive.exclude", "Names (`*.tmp`) and paths (`/scratch/*`) of files whose data is neither copied nor "
             + "released, with [two exceptions](archiver-behavior.md#copying). `scoutfs release`, `compare --restore` "
             + "and the replication and repair of existing copies ignore it.", null),
@@ -94,9 +95,9 @@ internal sealed partial class ReferencePageTests
         ("release.copies", "Number of stores that must have a verified copy before a release, or `all` that "
             + "the file's rule allows. `compare --restore` needs only one, and `scoutfs release` none.", null),
         ("release.stores", "Names of stores that must be among them.", null),
-        ("release.linuxReadersServed", "Releases files even if kernel-module nodes run no forwarder, which `status` "
-            + "then omits, unless the forwarder has crashed. Set it only if another agent stages files for those "
-            + "nodes.", null),
+        ("release.linuxReadersServed", "Releases files even if kernel-module nodes run no forwarder. `status` then "
+            + "ignores a missing forwarder, but not a crashed one. Set it only if another agent stages files for "
+            + "those nodes.", null),
         ("policies[].path", "Directory that the policy applies to, from the root of the volume.", "required"),
         ("policies[].release", "`false` prevents releases below the directory, unless a more specific policy or "
             + "rule overrides it. `compare --restore` and the low-level `scoutfs release` ignore it.", "inherited"),
@@ -205,8 +206,9 @@ internal sealed partial class ReferencePageTests
         ($"{group}.tape.cacheSize", "File data in the cache above which data that is on tape is evicted.", "`1T`"),
         ($"{group}.tape.delaySeconds", "Longest time that data waits for more before a write to tape.", "`900`"),
         ($"{group}.tape.maxWriters", "The most drives that a flush uses at a time.", "all"),
-        ($"{group}.tape.verifyDays", "How often `run` verifies the trusted cartridges in a changer, except the only "
-            + "open one; 0: never.", "`365`"),
+        ($"{group}.tape.verifyDays", "How often `run` "
+            + "[verifies the cartridges](../how-to/use-tape.md#maintain-cartridges) in a changer, except empty or "
+            + "untrusted ones and a sole open one; 0: never.", "`365`"),
         ($"{group}.tape.scratch", "Patterns of barcodes, such as `A*`. The mover labels such a cartridge when it needs "
             + "one, if it is blank.", null),
         ($"{group}.tape.keepDriveKeys", "Keeps encryption keys that you load into the drives.", "`false`"),
