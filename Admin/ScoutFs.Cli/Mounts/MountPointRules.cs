@@ -27,9 +27,14 @@ internal static class MountPointRules
         }
     }
 
+    /// <summary>Whether the drive or the junction of a Windows mount point exists.</summary>
+    public static bool IsTaken(string mountPoint) => MountPointPath.IsDrive(mountPoint)
+        ? new DriveInfo(mountPoint) is not { DriveType: DriveType.NoRootDirectory }
+        : Path.Exists(mountPoint);
+
     private static void RequireFreeDrive(string drive)
     {
-        if (new DriveInfo(drive) is not { DriveType: DriveType.NoRootDirectory })
+        if (IsTaken(drive))
             throw new VolumeException(FsError.DeviceBusy, $"Drive {drive} is already in use. Choose another letter.");
     }
 

@@ -55,7 +55,9 @@ internal static class UmountCommand
         var found = await NodeSearch.OfMountAsync(mountPoint, cancellationToken);
         if (found.FirstOrDefault(one => one.Status?.MountPoint == mountPoint) is not { } serving)
         {
-            if (OperatingSystem.IsWindows() && StatusCommand.FindUnresponsive(found, mountPoint) is { } silent)
+            // The pipe of a configured volume does not show its mount point, so the silent node may serve another.
+            if (OperatingSystem.IsWindows() && MountPointRules.IsTaken(mountPoint)
+                && StatusCommand.FindUnresponsive(found, mountPoint) is { } silent)
                 throw await GiveUpAsync(mountPoint, silent, isForced, cancellationToken);
             return await TryStopRetriesAsync(console, mountPoint, cancellationToken)
                 ? 0

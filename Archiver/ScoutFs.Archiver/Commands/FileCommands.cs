@@ -18,8 +18,8 @@ internal static class FileCommands
             host,
             "archive",
             "archived",
-            "Copies files now, unless they are excluded or marked as damaged, to all stores that their rules allow. "
-            + "A tape store gets them in its cache; \"tape flush\" writes that to tape.",
+            "Copies files now, unless they are excluded, marked as damaged, or offline without a known copy, to all "
+            + "stores that their rules allow. A tape store gets them in its cache; \"tape flush\" writes that to tape.",
             verb: null,
             FileOperations.MakeArchivingAsync);
 

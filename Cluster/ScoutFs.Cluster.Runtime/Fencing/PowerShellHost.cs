@@ -90,6 +90,6 @@ internal static partial class PowerShellHost
         RegexOptions.IgnoreCase | RegexOptions.Multiline)]
     private static partial Regex RequiresCore();
 
-    [GeneratedRegex(@"^[^#\n]*\breturn\b[ \t]*[^\s;}#]", RegexOptions.IgnoreCase | RegexOptions.Multiline)]
+    [GeneratedRegex(@"^(?![ \t]*#).*\breturn\b[ \t]*[^\s;}#]", RegexOptions.IgnoreCase | RegexOptions.Multiline)]
     private static partial Regex ReturnsValue();
 }

@@ -407,8 +407,8 @@ public sealed class WinFspMount : IAsyncDisposable
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or TimeoutException)
         {
             _log.NotFlushed(MountPoint, exception.Message);
-            if (_operations.MayHaveDirtyPages())
-                FlushFailure = $"Stores to mapped files may be lost, because a flush failed: {exception.Message}";
+            if (_operations.MayHaveDirtyPages() || _operations.HasCachedWriters())
+                FlushFailure = $"Changes to open or mapped files may be lost, because a flush failed: {exception.Message}";
         }
     }
 

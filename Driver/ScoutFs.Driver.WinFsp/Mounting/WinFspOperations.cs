@@ -228,6 +228,10 @@ internal sealed class WinFspOperations : IDisposable
     public bool MayHaveDirtyPages() =>
         _open.FindAll(static file => file is { HasQueriedSize: true, MayHaveDirtyPages: true }).Count > 0;
 
+    /// <summary>Whether any file is open for writing through the system cache.</summary>
+    public bool HasCachedWriters() =>
+        _open.FindAll(static file => file is { IsCached: true, MayWriteData: true }).Count > 0;
+
     /// <summary>Cancels all current and future recall waits.</summary>
     public void EndRecalls() => _waiters.End();
 

@@ -52,6 +52,7 @@ internal sealed class PowerShellFenceTests
     [TestCase("sh -c 'exit 4'", "status 4.")]
     [TestCase("sh -c 'exit 0'; return $false", "status 1: The script has returned $false.")]
     [TestCase("$isOff = 1 -eq 2; return $isOff", "status 1: The script has returned $false.")]
+    [TestCase("'VM #1 runs'; return $false", "status 1: The script has returned $false.")]
     [TestCase("'refused'; exit 3", "status 3: refused")]
     public async Task Fence_ScriptFails_HasNotFenced(string script, string expected) =>
         Assert.That(await Create(script).FenceAsync(Request, CancellationToken.None), Does.EndWith(expected));
