@@ -408,7 +408,7 @@ public sealed class WinFspMount : IAsyncDisposable
         {
             _log.NotFlushed(MountPoint, exception.Message);
             if (_operations.MayHaveDirtyPages() || _operations.HasCachedWriters())
-                FlushFailure = $"Changes to open or mapped files may be lost, because a flush failed: {exception.Message}";
+                FlushFailure = $"Changes to open or mapped files may be lost. Their flush failed: {exception.Message}";
         }
     }
 

@@ -9122,7 +9122,7 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Store</maml:name>
         <maml:description>
-          <maml:para>The stores that get copies, or all. The first store gets all files.</maml:para>
+          <maml:para>The stores that get copies, or all. The archive's first store gets every copy.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String[]</command:parameterValue>
       </command:parameter>
