@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
@@ -26,7 +27,7 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
     private static readonly TimeSpan ExaminePause = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromHours(1);
 
-    // After this time, a marker without a pointer or a place is that of an interrupted write.
+    // After this time, a marker without a pointer or a place may be that of an interrupted write.
     private static readonly TimeSpan MaxPublishTime = TimeSpan.FromDays(2);
 
     private readonly SemaphoreSlim _writing = new(1);
@@ -262,8 +263,8 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
     // cache may now have the only copy. Returns it if its pointer could be repaired.
     private async Task<BundleEntry?> ResolveOrphanAsync(BundleEntry marker, CancellationToken end)
     {
-        var published = (await Cache.FindPlaceAsync(marker, end))?.Member.Entry ?? BundleEntry.TryParse(
-            await Cache.Medium.ReadTextAsync(TapeKeys.Queue + TapeKeys.NameOf(marker), end) ?? "");
+        string text = await Cache.Medium.ReadTextAsync(TapeKeys.Queue + TapeKeys.NameOf(marker), end) ?? "";
+        var published = (await Cache.FindPlaceAsync(marker, end))?.Member.Entry ?? BundleEntry.TryParse(text);
         if (published is not null)
             await Cache.RepairPointerAsync(published, end);
 
@@ -281,7 +282,9 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
         }
         else if (!wasPublished || await Cache.IsDeadAsync(marker, end))
         {
-            await Cache.DropAsync(marker, end);
+            if (published is not null || await Cache.HasTombstoneAsync(marker, end)
+                || await HasStayedOverdueAsync(marker, text, end))
+                await Cache.DropAsync(marker, end);
             return null;
         }
 
@@ -289,6 +292,17 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
             _omission = $"The records of {marker.Key} in {Cache.Medium.Name} are damaged. Run \"scoutfs-archiver "
                 + $"verify\". If this message remains, delete {TapeKeys.Queue}{TapeKeys.NameOf(marker)}.");
         return null;
+    }
+
+    // The time in a version is from the writer's clock, so a write that seems overdue may have just begun. The marker
+    // therefore gets the time at which a mover first found it overdue.
+    private async Task<bool> HasStayedOverdueAsync(BundleEntry marker, string text, CancellationToken end)
+    {
+        long now = pool.Time.GetUtcNow().ToUnixTimeSeconds();
+        if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long since) && since <= now)
+            return now - since > MaxPublishTime.TotalSeconds;
+        _ = await Cache.WriteAsync(TapeKeys.Queue + TapeKeys.NameOf(marker), $"{now}", end);
+        return false;
     }
 
     // Empties the list. The turn that writes its last object goes on with the sequel.

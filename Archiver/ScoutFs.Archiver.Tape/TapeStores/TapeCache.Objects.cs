@@ -90,7 +90,9 @@ internal sealed partial class TapeCache
 
     /// <summary>Makes a version the current one. It returns false if the key is taken and may not be replaced.
     /// The version that it replaces is deleted, unless <paramref name="keepsOld"/> is set.</summary>
-    public async Task<bool> PointAsync(BundleEntry entry, bool mayReplace, CancellationToken end, bool keepsOld = false)
+    /// <exception cref="StoreException">It <paramref name="isNew"/>, and the mover has dropped its bytes.</exception>
+    public async Task<bool> PointAsync(
+        BundleEntry entry, bool mayReplace, CancellationToken end, bool keepsOld = false, bool isNew = false)
     {
         var (key, before) = (TapeKeys.Pointers + entry.Key, Index.Known);
         var (old, deleted) = await ResolveAsync(entry.Key, end);
@@ -116,6 +118,13 @@ internal sealed partial class TapeCache
         if (!mayReplace && old is not null && await ExistsAsync(old, end))
             return false;
         old = keepsOld || old?.Version == entry.Version ? null : old;
+        if (old is not null && isNew && !await IsCachedAsync(entry, end))
+        {
+            throw new StoreException(
+                $"The write of {entry.Key} was suspended for so long that {medium.Name} has discarded it. The earlier "
+                + "object stays. Repeat the command.");
+        }
+
         if (old is not null)
             await BuryAsync(old, end, entry);
         _ = await WriteAsync(key, entry.ToLine(), end);

@@ -297,7 +297,7 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
             _ = await store.Cache.WriteAsync(marker, "", end);
             await StoreAsync(null, end);
             await store.FlushAsync(end);
-            if (!await store.Cache.PointAsync(entry, mayReplace, end))
+            if (!await store.Cache.PointAsync(entry, mayReplace, end, isNew: true))
             {
                 await store.Cache.DropAsync(entry, end);
                 return false;

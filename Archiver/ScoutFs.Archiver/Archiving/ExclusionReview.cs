@@ -73,8 +73,7 @@ internal sealed class ExclusionReview(
         var archived = volume.ListChangesAsync(1, committed, cancellationToken)
             .Where(change => positions.IsDone(change.Ino, change.Seq))
             .Select(change => change.Ino);
-        await RequeueAsync(
-            archived, (file, step) => new(step == FileStep.Record && LacksIndexEntry(file)), cancellationToken);
+        await RequeueAsync(archived, LacksIndexEntry, areListedAsExcluded: false, cancellationToken);
         await store.WriteTextAsync(ArchiveKeys.Policy(fsid), policy, cancellationToken);
         if (isRaised)
             await volume.ChangeNotesAsync(null, [Unindexed], cancellationToken);
@@ -90,12 +89,8 @@ internal sealed class ExclusionReview(
         volume.ListExcludedAsync(cancellationToken)
             .Where(ino => shards.Contains(ShardAssignment.ShardOf(ino)))
             .Where(MayHaveLeftAsync),
-        async (file, step) =>
-        {
-            if (step != FileStep.Exclude)
-                await volume.RemoveXattrAsync(file.Inode.Ino, ReleaseIndex.Excluded, cancellationToken);
-            return false;
-        },
+        needsRecord: _ => false,
+        areListedAsExcluded: true,
         cancellationToken);
 
     // Cheaper than a description, which waits for writers.
@@ -113,10 +108,11 @@ internal sealed class ExclusionReview(
         }
     }
 
-    // Queues the files that need a copy or an entry among the excluded, and the others for which the caller says so.
+    // Queues the files that need a copy, a record or an entry among the excluded, and removes outdated entries.
     private async Task RequeueAsync(
         IAsyncEnumerable<ulong> inos,
-        Func<InodeDescription, FileStep, ValueTask<bool>> reviewOther,
+        Predicate<InodeDescription> needsRecord,
+        bool areListedAsExcluded,
         CancellationToken cancellationToken)
     {
         bool isChanged = false;
@@ -129,8 +125,10 @@ internal sealed class ExclusionReview(
                 {
                     var step = (await _excluded.PlanAsync(volume, file, cancellationToken)).Step;
                     if (step == FileStep.Copy || (step == FileStep.Exclude && !file.IsIndexed)
-                        || await reviewOther(file, step))
+                        || (step == FileStep.Record && needsRecord(file)))
                         changes.Add(InodeRecords.Requeue(file));
+                    else if (step != FileStep.Exclude && areListedAsExcluded)
+                        await volume.RemoveXattrAsync(file.Inode.Ino, ReleaseIndex.Excluded, cancellationToken);
                 }
                 catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
                 {

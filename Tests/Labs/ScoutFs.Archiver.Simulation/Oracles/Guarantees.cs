@@ -15,6 +15,9 @@ internal sealed class Guarantees(Site site)
     // The versions that their own volumes had on record at the last review.
     private HashSet<FileVersion> _recorded = [];
 
+    // The records whose copies were readable at the last review.
+    private List<(FileVersion Version, ManualRecovery.Line Line)> _readable = [];
+
     /// <summary>The archive's retention is at least this.</summary>
     public TimeSpan Retention { get; set; }
 
@@ -42,6 +45,9 @@ internal sealed class Guarantees(Site site)
     // Data whose copy was damaged between a check and the action that relies on that check.
     private HashSet<Content> Unprotected { get; init; } = [];
 
+    // The earlier of two archivers' copies of one version, once damage has destroyed the later. Only that one counts.
+    private HashSet<Copy> Twins { get; init; } = [];
+
     public Guarantees CopyFor(Site other) => new(other)
     {
         Retention = Retention,
@@ -53,6 +59,7 @@ internal sealed class Guarantees(Site site)
         LastCurrent = new(LastCurrent),
         Lost = [.. Lost],
         Unprotected = [.. Unprotected],
+        Twins = [.. Twins],
     };
 
     public void Check() => Review(isExcused: false);
@@ -175,6 +182,9 @@ internal sealed class Guarantees(Site site)
     {
         var restorable = new HashSet<(ulong, Content)>();
         var recorded = new HashSet<FileVersion>();
+        if (isExcused)
+            ExcuseTwins();
+        _readable = [];
         foreach (var store in site.Media)
         {
             foreach (var (part, line) in ManualRecovery.ListRecords(store))
@@ -184,8 +194,9 @@ internal sealed class Guarantees(Site site)
                 _ = restorable.Add((line.Ino, content));
                 var version = new FileVersion(store[part]!.Volume, line.Ino, content);
                 _ = recorded.Add(version);
+                _readable.Add((version, line));
                 if (store == site.Stores[0] && store.IsDurable(part) && LastCurrent.ContainsKey(version)
-                    && !Unannounced.Contains(version.Volume))
+                    && !Unannounced.Contains(version.Volume) && !Twins.Contains(line.Copy))
                     _ = Retained.Add(version);
             }
         }
@@ -202,6 +213,18 @@ internal sealed class Guarantees(Site site)
                     "a retained version is lost",
                     $"{version}, current at {LastCurrent[version]:MM-dd HH:mm:ss}, retention {Retention.Days} days");
             }
+        }
+    }
+
+    private void ExcuseTwins()
+    {
+        foreach (var records in _readable.GroupBy(one => (one.Version, one.Line.Version), one => one.Line))
+        {
+            var (version, last) = (records.Key.Item1, records.MaxBy(line => (line.Seq, line.Time))!);
+            if (IsReadable(last.Copy, version.Content))
+                continue;
+            Twins.UnionWith(records.Select(line => line.Copy).Where(copy => copy != last.Copy));
+            _ = Retained.Remove(version);
         }
     }
 

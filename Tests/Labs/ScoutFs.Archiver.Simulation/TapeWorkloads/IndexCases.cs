@@ -17,6 +17,7 @@ namespace ScoutFs.Archiver.Simulation.TapeWorkloads;
 internal sealed class IndexCases(TapeAdministrator admin) : TapeHistory(admin)
 {
     private const string Mark = "scoutfs-archive.json";
+    private const string WrittenKey = "volumes/0000000000000001/contents/0/1.1";
 
     private static readonly TapeLayout Packing = new() { PackCount = 1, Delay = TimeSpan.FromDays(1) };
 
@@ -36,6 +37,9 @@ internal sealed class IndexCases(TapeAdministrator admin) : TapeHistory(admin)
         Case("16-index/late-write-of-a-place", one => one.MoveMeanwhileAsync(isDeletion: false)),
         Case("16-index/late-deletion-of-a-pointer", one => one.RecreateMeanwhileAsync()),
         Case("16-index/writer-is-paused", one => one.PauseWriterAsync()),
+        Case("16-index/writer-is-suspended-for-days", one => one.SuspendWriterAsync()),
+        .. Enumerable.Range(0, 16).Select(
+            call => Case($"16-index/writer-beside-an-early-clock/{call}", one => one.WriteBesideEarlyClockAsync(call))),
         Case("16-index/cartridge-is-absent", one => one.MissRunAsync()),
         Case("16-index/unreadable-on-tape", one => one.ScratchRunAsync()),
         Case("16-index/run-is-damaged", one => one.DamageRunAsync(isMissing: false)),
@@ -236,25 +240,78 @@ internal sealed class IndexCases(TapeAdministrator admin) : TapeHistory(admin)
     // A writer finds a key free, and creates it only after another's version was packed.
     private async Task PauseWriterAsync()
     {
-        const string Key = "volumes/0000000000000001/contents/0/1.1";
         await BeginAsync(Packing);
         _ = await ExpectAsync(0, "tape flush");
-        bool? isCreated = null;
-        var late = new Invocation(World, Admin.Node, 0, ["verify"]) { Calls = [], Plan = (9, Fault.Pause) };
-        late.Job.Start(async end =>
+        var (late, isCreated) = await StartWriterAsync(call: 9, mayReplace: false);
+        Require(
+            late.Calls is [.., { Verb: "write", Key: SimStore.Pointers + WrittenKey }], "the pause is at another call");
+        await RewriteAsync(WrittenKey, [2]);
+        _ = await ExpectAsync(0, "tape flush");
+        await ResumeAsync(late);
+        Require(!await isCreated && Objects[WrittenKey]?.Bytes is [2], "a create-only write replaces an object");
+    }
+
+    private async Task WriteBesideEarlyClockAsync(int call)
+    {
+        await BeginWithObjectAsync();
+        var (late, isWritten) = await StartWriterAsync(call, mayReplace: true);
+        SwitchNode();
+        World.ClockErrors[Admin.Node.Name] = TimeSpan.FromDays(400);
+        _ = await ExpectAsync(0, "tape flush");
+        await ResumeAsync(late);
+        _ = await ExpectAsync(0, "tape flush");
+        Require(await isWritten && Objects[WrittenKey]?.Bytes is [1], "a mover discards a running write");
+    }
+
+    private async Task SuspendWriterAsync()
+    {
+        await BeginWithObjectAsync();
+        var (late, isWritten) = await StartWriterAsync(call: 0, mayReplace: true, SimStore.Pointers + WrittenKey);
+        for (int round = 0; round < 2; round++)
+        {
+            World.Scheduler.Now += TimeSpan.FromDays(3);
+            _ = await ExpectAsync(0, "tape flush");
+        }
+
+        Require(!Cache.List("tape/queue/").Any(), "an abandoned write stays in the cache");
+        await ResumeAsync(late);
+        Require(!await isWritten && Objects[WrittenKey]?.Bytes is [2], "a discarded write replaces an object");
+    }
+
+    private async Task BeginWithObjectAsync()
+    {
+        await BeginAsync(Packing);
+        await RewriteAsync(WrittenKey, [2]);
+        _ = await ExpectAsync(0, "tape flush");
+    }
+
+    // It pauses at a call, or at the first for a key. The task tells whether the write has succeeded.
+    private async Task<(Invocation Writer, Task<bool> IsWritten)> StartWriterAsync(
+        int call, bool mayReplace, string? key = null)
+    {
+        var isWritten = new TaskCompletionSource<bool>();
+        var writer = new Invocation(World, Admin.Node, 0, ["verify"])
+        {
+            Calls = [],
+            Plan = (call, Fault.Pause),
+            Target = one => key is null || one.Key == key,
+        };
+        writer.Job.Start(async end =>
         {
             UniqueIds.Source.Value = World.Choices.NextGuid;
-            using var store = late.OpenStore(late.Settings.Store);
-            isCreated = await store.WriteAsync(Key, 1, [[1]], mayReplace: false, end);
+            using var store = writer.OpenStore(writer.Settings.Store);
+            isWritten.SetResult(await Attempt.OrDefaultAsync(
+                () => store.WriteAsync(WrittenKey, 1, [[1]], mayReplace, end), failure => failure is StoreException));
             return 0;
         });
         await World.PassAsync(TimeSpan.FromSeconds(1));
-        Require(late.Calls is [.., { Verb: "write", Key: SimStore.Pointers + Key }], "the pause is at another call");
-        await RewriteAsync(Key, [2]);
-        _ = await ExpectAsync(0, "tape flush");
-        late.Job.IsPaused = false;
-        await SucceedAsync(late);
-        Require(isCreated == false && Objects[Key]?.Bytes is [2], "a create-only write replaces an object");
+        return (writer, isWritten.Task);
+    }
+
+    private Task ResumeAsync(Invocation paused)
+    {
+        paused.Job.IsPaused = false;
+        return SucceedAsync(paused);
     }
 
     private async Task MissRunAsync()

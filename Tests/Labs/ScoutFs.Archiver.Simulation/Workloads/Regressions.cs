@@ -37,9 +37,9 @@ internal sealed class Regressions(World world)
         ("failed-file", 1, one => one.ArchiveIntoFullStoreAsync()),
         ("other-settings", 1, one => one.ShortenRetentionBesideServiceAsync()),
         ("other-policies", 1, one => one.ReleaseBesideOtherPoliciesAsync()),
-        ("bad-sector", 1, one => one.RecallBesideBadMemberAsync("member", Fault.Unreadable, "small")),
-        ("bad-sector-beside-outage", 2, one => one.RecallBesideBadMemberAsync("member", Fault.Unreadable, "small")),
-        ("bad-member-beside-outage", 2, one => one.RecallBesideBadMemberAsync("member", Fault.Corrupt, "small")),
+        ("bad-sector", 1, one => one.RecallBesideBadMemberAsync(Fault.Unreadable)),
+        ("bad-sector-beside-outage", 2, one => one.RecallBesideBadMemberAsync(Fault.Unreadable)),
+        ("bad-member-beside-outage", 2, one => one.RecallBesideBadMemberAsync(Fault.Corrupt)),
         ("state-meets-loss", 1, one => one.ListLostFileAsync()),
         ("state-after-corruption", 1, one => one.ListCorruptFileAsync()),
         ("cleaning-with-an-early-clock", 1, one => one.CleanWithEarlyClockAsync()),
@@ -375,16 +375,16 @@ internal sealed class Regressions(World world)
         own.Job.Kill();
     }
 
-    private async Task RecallBesideBadMemberAsync(string bad, Fault fault, string intact)
+    private async Task RecallBesideBadMemberAsync(Fault fault)
     {
         await ExpectAsync(0, _node.Release());
-        var copy = Volume.Find(bad)!.Tag!.Copy!;
+        var copy = Volume.Find("member")!.Tag!.Copy!;
         world.Damage(world.Site.Stores[0], copy.Key, fault, (long)copy.Offset, (long)copy.Bytes);
         foreach (var other in world.Site.Stores.Skip(1))
             other.IsDown = true;
         await ExpectAsync(1, _node.Recall());
-        if (Volume.Find(intact)!.Offline != 0)
-            throw new ViolationException("an intact copy is not recalled", intact);
+        if (Volume.Find("small")!.Offline != 0)
+            throw new ViolationException("an intact copy is not recalled", "small");
     }
 
     private async Task ListLostFileAsync()
