@@ -68,7 +68,9 @@ internal sealed partial class ClusterKernelCaches
     public async ValueTask<FsError> OpenExistingAsync(ulong ino, SharedAccess access, CancellationToken interrupted)
     {
         ShareModes?.OnOpened(ino, access);
-        var error = await _pages.OpenAsync(ino, access, interrupted);
+        var error = await (ShareModes?.ClaimOpenAsync(ino, access, interrupted) ?? default);
+        if (error == FsError.None)
+            error = await _pages.OpenAsync(ino, access, interrupted);
         if (error != FsError.None)
             ShareModes?.OnClosed(ino, access);
         return error;

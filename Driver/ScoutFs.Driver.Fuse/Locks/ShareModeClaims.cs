@@ -16,33 +16,35 @@ namespace ScoutFs.Driver.Fuse.Locks;
 /// <remarks>
 /// <para>Invariant: no call changes or deletes a file while another node denies that. A running program denies
 /// writing. A file that this node has created or changed counts as written until it is no longer open for writing
-/// here. The claim does not begin with the open, because archive agents open files for writing to stage them.</para>
-/// <para>Without Windows nodes, only executable files need a claim. Thread-safe.</para>
+/// here. So does one that it can change through a mapping, because a store causes no request. Other opens claim
+/// nothing, and neither does any of an offline file: archive agents open files for writing to stage them.</para>
+/// <para>While no other node runs Windows or a program, only executable files need a claim. Thread-safe.</para>
 /// </remarks>
 internal sealed class ShareModeClaims
 {
     private const uint ExecuteBits = 0x49;
 
-    private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(10);
-    private static readonly ShareClaim NoWindowsNodes = new(ShareKey.WindowsNodes, ShareBits.DeniesReading);
+    private static readonly ShareClaim RunningAny = new(ShareKey.Programs, ShareBits.Reads);
 
     private readonly FileSystem _fs;
     private readonly IShareModes _shares;
     private readonly TimeProvider _time;
     private readonly RefusalReports _reports;
     private readonly CreationOptions _claimingCreation;
+    private readonly RemotePresence _windowsNodes;
+    private readonly RemotePresence _programs;
 
-    // Guarded by _mutex: the files that are open for writing, and when the leader was last asked about Windows nodes.
+    // Guarded by _mutex: the files that are open for writing.
     private readonly Lock _mutex = new();
     private readonly Dictionary<ulong, (int OpenCount, bool IsClaimed)> _writable = [];
-    private Task _probe = Task.CompletedTask;
-    private long? _probedAt;
 
     /// <summary>Creates the claims of a cluster mount.</summary>
     public ShareModeClaims(FileSystem fs, IShareModes shares, TimeProvider time)
     {
         (_fs, _shares, _time, _reports) = (fs, shares, time, new RefusalReports(time));
         _claimingCreation = new CreationOptions([], Pos: 0, Made: ClaimNew);
+        _windowsNodes = new RemotePresence(shares, ShareKey.WindowsNodes, time);
+        _programs = new RemotePresence(shares, ShareKey.Programs, time);
     }
 
     /// <summary>Called with the inode and the node that uses it when a call is refused.</summary>
@@ -55,8 +57,25 @@ internal sealed class ShareModeClaims
 
     /// <summary>Claims a program that is opened to be run, until <see cref="OnClosed"/>.</summary>
     /// <returns>None, FileInUse, Cancelled, Isolated.</returns>
-    public ValueTask<FsError> ClaimRunAsync(ulong ino, CancellationToken interrupted) =>
-        AcquireAsync(Running(ino), interrupted);
+    public async ValueTask<FsError> ClaimRunAsync(ulong ino, CancellationToken interrupted)
+    {
+        var error = await _shares.AcquireWhenFreeAsync(RunningAny, _time, interrupted);
+        if (error == FsError.None && (error = await AcquireAsync(Running(ino), interrupted)) != FsError.None)
+            _shares.Release(RunningAny);
+        return error;
+    }
+
+    /// <summary>Prepares the changes that a recorded open allows without a request.</summary>
+    /// <returns>None, FileInUse, Cancelled, Isolated, Corrupt, Io.</returns>
+    public async ValueTask<FsError> ClaimOpenAsync(ulong ino, SharedAccess access, CancellationToken interrupted)
+    {
+        if (!access.HasFlag(SharedAccess.ChangesPages) || !IsUnclaimed(ino))
+            return FsError.None;
+        var (error, item) = await _fs.GetAttributesAsync(ino, interrupted);
+        return error == FsError.None && item.OfflineBlocks == 0UL
+            ? await ClaimChangeAsync(ino, item.Mode, interrupted)
+            : error;
+    }
 
     /// <summary>Records an open.</summary>
     public void OnOpened(ulong ino, SharedAccess access)
@@ -71,7 +90,11 @@ internal sealed class ShareModeClaims
     public void OnClosed(ulong ino, SharedAccess access)
     {
         if (access.HasFlag(SharedAccess.Runs))
+        {
             _shares.Release(Running(ino));
+            _shares.Release(RunningAny);
+        }
+
         if (!access.HasFlag(SharedAccess.Writes))
             return;
         lock (_mutex)
@@ -119,7 +142,7 @@ internal sealed class ShareModeClaims
     /// <summary>Removes the name of a file, unless another node denies that.</summary>
     /// <returns>As <see cref="FileSystem.UnlinkAsync"/>; FileInUse.</returns>
     public ValueTask<FsError> UnlinkAsync(ulong directory, ReadOnlyMemory<byte> name, CancellationToken interrupted) =>
-        MayHaveWindowsNodes()
+        _windowsNodes.MayExist()
             ? UnlinkClaimedAsync(directory, name, interrupted)
             : _fs.UnlinkAsync(directory, name, isRmdir: false, interrupted);
 
@@ -127,7 +150,7 @@ internal sealed class ShareModeClaims
     /// <returns>As <see cref="FileSystem.RenameAsync"/>; FileInUse.</returns>
     public ValueTask<FsError> RenameAsync(
         ulong from, ReadOnlyMemory<byte> name, ulong to, ReadOnlyMemory<byte> newName, CancellationToken interrupted) =>
-        MayHaveWindowsNodes()
+        _windowsNodes.MayExist()
             ? RenameClaimedAsync(from, name, to, newName, interrupted)
             : _fs.RenameAsync(from, name, to, newName, isNoReplace: false, interrupted);
 
@@ -135,7 +158,8 @@ internal sealed class ShareModeClaims
 
     private static ShareClaim Writing(ulong ino) => new(new ShareKey(ino), ShareBits.Writes);
 
-    private bool NeedsClaim(uint mode) => (mode & ExecuteBits) != 0 || MayHaveWindowsNodes();
+    // A program goes on running when it loses its execute permission.
+    private bool NeedsClaim(uint mode) => (mode & ExecuteBits) != 0 || _windowsNodes.MayExist() || _programs.MayExist();
 
     // The daemon's own opens are not recorded.
     private bool IsUnclaimed(ulong ino)
@@ -209,30 +233,6 @@ internal sealed class ShareModeClaims
     {
         if (claim.Bits != ShareBits.None)
             _shares.Release(claim);
-    }
-
-    // The request runs in the background, because it waits until a failed Windows node is fenced.
-    private bool MayHaveWindowsNodes()
-    {
-        if (_shares.TryAcquire(NoWindowsNodes))
-        {
-            _shares.Release(NoWindowsNodes);
-            return false;
-        }
-
-        lock (_mutex)
-        {
-            if (_probe.IsCompleted && (_probedAt is not { } last || _time.GetElapsedTime(last) >= ProbeInterval))
-                (_probedAt, _probe) = (_time.GetTimestamp(), ProbeAsync());
-        }
-
-        return true;
-    }
-
-    private async Task ProbeAsync()
-    {
-        if (await _shares.AcquireAsync(NoWindowsNodes, CancellationToken.None) == FsError.None)
-            _shares.Release(NoWindowsNodes);
     }
 
     private async ValueTask<FsError> AcquireAsync(ShareClaim claim, CancellationToken interrupted)

@@ -53,6 +53,9 @@ public readonly record struct ShareKey(ulong Ino, uint Stream = 0)
 
     /// <summary>Whether the cluster has Windows nodes, each of which claims to read this key.</summary>
     public static ShareKey WindowsNodes => new(FormatConstants.RootIno, 8);
+
+    /// <summary>Whether Linux nodes run programs from the volume, each of which claims to read this key.</summary>
+    public static ShareKey Programs => new(FormatConstants.RootIno, 10);
 }
 
 /// <summary>A claim of access and deny bits on one file.</summary>

@@ -14,7 +14,8 @@ namespace ScoutFs.Cli.Archive.Calls;
 /// allocated here, so that they are pinned.</remarks>
 internal static class KernelCalls
 {
-    private const int ReadWrite = 2;
+    // With O_RDWR, a cluster node would count the file as written.
+    private const int WriteOnly = 1;
     private const int Interrupted = 4;
 
     /// <summary>Opens a file or directory.</summary>
@@ -22,7 +23,7 @@ internal static class KernelCalls
     {
         if (!NameText.TryEncode(path + '\0', out byte[] name))
             throw new ArchiveCallException(CliErrno.NoEntry, "");
-        int flags = ExportNative.OpenCloseOnExec | (isWriting ? ReadWrite : 0);
+        int flags = ExportNative.OpenCloseOnExec | (isWriting ? WriteOnly : 0);
         int handle = Libc.OpenAt(ExportNative.AtWorkingDirectory, name, flags, 0);
         return handle >= 0
             ? new SafeFileHandle(handle, ownsHandle: true)
