@@ -13,12 +13,12 @@ internal static partial class PowerShellHost
     private const string ScriptVariable = "SCOUTFS_FENCE_PROGRAM";
 
     // With -File, a script whose cmdlet or last program has failed exits with status 0, which would count as a fence.
-    private const string Run = $"& $env:{ScriptVariable}; exit $LASTEXITCODE";
-
-    // Only for a script that returns a value. Another may end with $false by accident, as from Test-Connection.
-    private const string RunWithResult = $"& $env:{ScriptVariable} | ForEach-Object {{ $last = $_; $_ }}; "
-        + "if ($last -is [bool] -and -not $last -and -not $LASTEXITCODE) { throw 'The script has returned $false.' }; "
-        + "exit $LASTEXITCODE";
+    // So would one whose last output is $false. That may be an accident, as from Test-Connection, if "exit" follows.
+    // The [long] shows this: "exit" and programs store an [int].
+    private const string Run = $"& $env:{ScriptVariable} | ForEach-Object {{ $endsFalse = $_ -is [bool] -and -not $_; "
+        + "if ($endsFalse -and $global:LASTEXITCODE -eq 0) { $global:LASTEXITCODE = [long]0 }; $_ }; "
+        + "if ($endsFalse -and -not $LASTEXITCODE -and ($mayReturn -or $LASTEXITCODE -isnot [int])) "
+        + "{ throw 'The script has returned $false.' }; exit $LASTEXITCODE";
 
     // Parses the script and applies the execution policy. Constrained language mode forbids these calls.
     private const string Load = "if ($ExecutionContext.SessionState.LanguageMode -eq 'FullLanguage') { "
@@ -42,7 +42,8 @@ internal static partial class PowerShellHost
     /// <summary>Returns how to run a script, or only to load it.</summary>
     public static ProcessStartInfo StartOf(string script, bool isOnlyLoaded)
     {
-        string command = isOnlyLoaded ? Load : ReturnsValue().IsMatch(ReadText(script)) ? RunWithResult : Run;
+        // After "return $false", a finally block may still run a program.
+        string command = isOnlyLoaded ? Load : $"$mayReturn = ${ReturnsValue().IsMatch(ReadText(script))}; {Run}";
 
         // With the module path of PowerShell 7, Windows PowerShell would fail to load its own modules.
         var start = StartOf(Find(script) ?? "pwsh", script, command);

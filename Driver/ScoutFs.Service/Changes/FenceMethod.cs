@@ -1,12 +1,10 @@
 using System;
-using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Runtime.Fencing;
 using ScoutFs.Cluster.Runtime.Network;
-using ScoutFs.Cluster.Runtime.Wire;
 using ScoutFs.Hosting;
 using ScoutFs.Service.Clusters;
 using ScoutFs.Service.Configuration;
@@ -23,8 +21,6 @@ namespace ScoutFs.Service.Changes;
 internal sealed class FenceMethod(
     MountConfiguration plan, FenceCoordinator fences, GrpcNodeNetwork network, IBlockDevice meta, ILogger log)
 {
-    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
-
     private volatile TaskCompletionSource _replaced = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Creates the agent that options select.</summary>
@@ -49,26 +45,8 @@ internal sealed class FenceMethod(
             return;
         await using var agent = CreateAgent(options);
         await agent.JoinAsync([], cancellationToken);
-        if (network.OwnSlot is not { } slot
-            || (await StandaloneOwnership.InspectAsync(meta, cancellationToken)).Use is not { } use)
-            return;
-        var hosts = FenceTargets.Of(use.Quorum.Slots.Select(static one => one.Slot), use.Holders);
-        var others = hosts.Where(host => host.Address != slot.Address).ToList();
-        var checks = await FenceSurvey.CheckAsync(agent, others, cancellationToken);
-        foreach (var (host, result) in others.Zip(checks.Results))
-        {
-            var check = new FenceCheck(result.Verdict, result.Text) { IsReportedOff = result.IsReportedOff };
-            if (check.IsReportedOff && await IsRunningAsync(host.Address))
-                check = check.OfRunningHost();
-            if (check.Verdict >= FenceVerdict.Failed)
-                throw new NodeException(check.Text);
-        }
-
-        // A voter answers an empty request without using its agent.
-        async Task<bool> IsRunningAsync(uint address) =>
-            use.Quorum.Slots.Where(one => one.Slot.Address == address && !QuorumSnapshot.HasLinux(one.Block))
-                .Select(static one => one.Slot).ToList() is [var voter, ..]
-            && await network.CheckFencesAsync(voter, new FenceCheckRequest(), ProbeTimeout) is not null;
+        if (await FenceSurvey.FindFaultAsync(agent, network, meta, cancellationToken) is { } fault)
+            throw new NodeException(fault);
     }
 
     /// <summary>Uses the method and timeouts of stored settings. Calls must not overlap.</summary>

@@ -20,6 +20,8 @@ internal sealed class FenceSurvey
 {
     private const int MaxConcurrentChecks = 8;
 
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
+
     private readonly FenceCoordinator _fences;
     private readonly GrpcNodeNetwork _network;
     private readonly IBlockDevice _meta;
@@ -39,24 +41,29 @@ internal sealed class FenceSurvey
         network.FenceCheckHandler = (request, token) => CheckAsync(fences.Agent, request.Targets, token);
     }
 
-    /// <summary>Asks an agent of this node whether it could fence some hosts.</summary>
-    public static async Task<FenceCheckReply> CheckAsync(
-        IFenceAgent agent, IEnumerable<FenceTarget> targets, CancellationToken cancellationToken)
+    /// <summary>Says why an agent of this node could not fence another host; null if no cause is found.</summary>
+    public static async Task<string?> FindFaultAsync(
+        IFenceAgent agent, GrpcNodeNetwork network, IBlockDevice meta, CancellationToken cancellationToken)
     {
-        var reply = new FenceCheckReply();
-        foreach (var batch in targets.Chunk(MaxConcurrentChecks))
+        if (network.OwnSlot is not { } slot
+            || (await StandaloneOwnership.InspectAsync(meta, cancellationToken)).Use is not { } use)
+            return null;
+        var hosts = FenceTargets.Of(use.Quorum.Slots.Select(static one => one.Slot), use.Holders);
+        var others = hosts.Where(host => host.Address != slot.Address).ToList();
+        foreach (var (host, reported) in others.Zip(ChecksOf(await CheckAsync(agent, others, cancellationToken))))
         {
-            var checks = await Task.WhenAll(batch.Select(
-                target => agent.CheckAsync(target.Rid, QuorumSlot.TextOf(target.Address), cancellationToken)));
-            reply.Results.AddRange(checks.Select(static check => new FenceCheckResult
-            {
-                Verdict = check.Verdict,
-                Text = check.Text,
-                IsReportedOff = check.IsReportedOff,
-            }));
+            bool isWrong = reported.IsReportedOff && await IsRunningAsync(host.Address);
+            if ((isWrong ? reported.OfRunningHost() : reported) is { Verdict: >= FenceVerdict.Failed } failed)
+                return failed.Text;
         }
 
-        return reply;
+        return null;
+
+        // A voter answers an empty request without using its agent.
+        async Task<bool> IsRunningAsync(uint address) =>
+            use.Quorum.Slots.Where(one => one.Slot.Address == address && !QuorumSnapshot.HasLinux(one.Block))
+                .Select(static one => one.Slot).ToList() is [var voter, ..]
+            && await network.CheckFencesAsync(voter, new FenceCheckRequest(), ProbeTimeout) is not null;
     }
 
     /// <summary>Returns a result for each pair of a quorum slot and another host.</summary>
@@ -103,6 +110,28 @@ internal sealed class FenceSurvey
         return reply;
     }
 
+    private static async Task<FenceCheckReply> CheckAsync(
+        IFenceAgent agent, IEnumerable<FenceTarget> targets, CancellationToken cancellationToken)
+    {
+        var reply = new FenceCheckReply();
+        foreach (var batch in targets.Chunk(MaxConcurrentChecks))
+        {
+            var checks = await Task.WhenAll(batch.Select(
+                target => agent.CheckAsync(target.Rid, QuorumSlot.TextOf(target.Address), cancellationToken)));
+            reply.Results.AddRange(checks.Select(static check => new FenceCheckResult
+            {
+                Verdict = check.Verdict,
+                Text = check.Text,
+                IsReportedOff = check.IsReportedOff,
+            }));
+        }
+
+        return reply;
+    }
+
+    private static IEnumerable<FenceCheck> ChecksOf(FenceCheckReply reply) => reply.Results.Select(
+        static result => new FenceCheck(result.Verdict, result.Text) { IsReportedOff = result.IsReportedOff });
+
     private async Task<(bool HasReplied, IEnumerable<FenceCheck> Checks)> AskAsync(
         QuorumSlot slot, QuorumBlock block, FenceCheckRequest request, CancellationToken cancellationToken)
     {
@@ -118,8 +147,7 @@ internal sealed class FenceSurvey
         else if (count > 0)
             reply = await _network.CheckFencesAsync(slot, request, _timeout() * (2 + (count / MaxConcurrentChecks)));
         return reply?.Results.Count == count
-            ? (true, reply.Results.Select(static result =>
-                new FenceCheck(result.Verdict, result.Text) { IsReportedOff = result.IsReportedOff }))
+            ? (true, ChecksOf(reply))
             : (false, Enumerable.Repeat(new FenceCheck(FenceVerdict.NotVerified, $"Not verified: {reason}."), count));
     }
 }

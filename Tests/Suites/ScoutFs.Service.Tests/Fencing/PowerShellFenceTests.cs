@@ -47,12 +47,21 @@ internal sealed class PowerShellFenceTests
         Assert.That(() => _output, Has.One.EqualTo("off: 10.0.1.2").After(30_000, 20));
     }
 
+    [TestCase("Test-Path /absent; exit 0")]
+    [TestCase("sh -c 'exit 0'; Test-Path /absent; if ($LASTEXITCODE -ne 0) { exit 1 } else { exit 0 }")]
+    public async Task Fence_ScriptExitsWithZeroAfterAStrayFalse_HasFenced(string script) =>
+        Assert.That(await Create(script).FenceAsync(Request, CancellationToken.None), Is.Null);
+
     // "pwsh -File" exits with status 0 after the first two.
     [TestCase("Write-Error 'no such VM'; 'done'", "status 1: no such VM")]
     [TestCase("sh -c 'exit 4'", "status 4.")]
     [TestCase("sh -c 'exit 0'; return $false", "status 1: The script has returned $false.")]
     [TestCase("$isOff = 1 -eq 2; return $isOff", "status 1: The script has returned $false.")]
     [TestCase("'VM #1 runs'; return $false", "status 1: The script has returned $false.")]
+    [TestCase("$isOff = 1 -eq 2; $isOff", "status 1: The script has returned $false.")]
+    [TestCase("if (-not $env:SCOUTFS_FENCE_IP) { exit 2 }; 1 -eq 2", "status 1: The script has returned $false.")]
+    [TestCase("sh -c 'exit 0'; $LASTEXITCODE -ne 0", "status 1: The script has returned $false.")]
+    [TestCase("try { return $false } finally { sh -c 'exit 0' }", "status 1: The script has returned $false.")]
     [TestCase("'refused'; exit 3", "status 3: refused")]
     public async Task Fence_ScriptFails_HasNotFenced(string script, string expected) =>
         Assert.That(await Create(script).FenceAsync(Request, CancellationToken.None), Does.EndWith(expected));
