@@ -51,6 +51,9 @@ internal sealed record DiskProperties
     /// <summary>The disk has the read-only attribute.</summary>
     public bool? IsReadOnly { get; init; }
 
+    /// <inheritdoc cref="WindowsDiskControl.IgnoresWriteThrough"/>
+    public bool IgnoresWriteThrough { get; init; }
+
     /// <summary>How many partitions it has.</summary>
     public int? PartitionCount { get; init; }
 

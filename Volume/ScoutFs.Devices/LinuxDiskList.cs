@@ -38,6 +38,8 @@ internal static class LinuxDiskList
                 Ids = [.. links[name]],
                 Model = ModelOf(folder),
                 IsReadOnly = Read(folder, "ro") == "1",
+                LacksWriteThrough =
+                    Read(folder, "queue/write_cache") == "write back" && Read(folder, "queue/fua") == "0",
                 MultipathMap = map,
                 Fault = map is not null ? $"It is one path of a multipath map. Use {map} instead."
                     : Read(folder, "ro") == "1" ? "It is write protected. Remove the protection."

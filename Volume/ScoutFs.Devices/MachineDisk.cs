@@ -28,6 +28,9 @@ public sealed record MachineDisk(string Path, long SizeBytes)
     /// <summary>The disk is write protected.</summary>
     public bool IsReadOnly { get; init; }
 
+    /// <summary>The disk reports a write cache, and no support for writing through it (FUA).</summary>
+    public bool LacksWriteThrough { get; init; }
+
     /// <summary>A message that says why a volume cannot use the disk and what to do; null if it is usable.</summary>
     public string? Fault { get; init; }
 

@@ -9,11 +9,14 @@ internal static class WindowsDiskList
     /// <summary>All disks, by number.</summary>
     public static IReadOnlyList<MachineDisk> Find(IWindowsDisks windows)
     {
-        var disks = new WindowsDiskGuard(windows).ReadDisks(DiskProperties.Read)
+        var disks = new WindowsDiskGuard(windows).ReadDisks(Read)
             .DistinctBy(disk => disk.Number)
             .ToList();
         return [.. disks.OrderBy(disk => disk.Number).Select(disk => ToShow(disk, disks, windows))];
     }
+
+    private static DiskProperties Read(IDiskIoctls disk) =>
+        DiskProperties.Read(disk) with { IgnoresWriteThrough = WindowsDiskControl.IgnoresWriteThrough(disk) };
 
     private static MachineDisk ToShow(DiskProperties disk, IReadOnlyList<DiskProperties> all, IWindowsDisks windows)
     {
@@ -29,6 +32,7 @@ internal static class WindowsDiskList
             Model = disk.Model,
             IsOffline = disk.IsOffline == true,
             IsReadOnly = disk.IsReadOnly == true,
+            LacksWriteThrough = disk.IgnoresWriteThrough,
             Fault = same.Length > 1
                 ? WindowsDiskGuard.SeveralText(same)
                 : DiskRules.FindFault(path, disk, windows)?.Message,

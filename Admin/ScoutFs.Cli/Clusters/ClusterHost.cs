@@ -155,6 +155,32 @@ internal sealed record ClusterHost(string ConfigurationFile, IVolumeService Serv
             if (File.Exists(path))
                 throw new VolumeException(FsError.NotDirectory, $"{path} is a file. Choose another mount point.");
         }
+
+        RequireCreatable(mountPoint);
+    }
+
+    // Only an attempt shows that, for example on a read-only filesystem.
+    private static void RequireCreatable(string mountPoint)
+    {
+        List<string> missing = [];
+        for (string? path = mountPoint; path is not null && !Path.Exists(path); path = Path.GetDirectoryName(path))
+            missing.Add(path);
+        try
+        {
+            if (missing.Count > 0)
+                _ = Directory.CreateDirectory(mountPoint);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            throw new VolumeException(
+                FsError.Invalid,
+                $"The mount point {mountPoint} cannot be created: {exception.Message.TrimEnd('.')}. Choose another.");
+        }
+        finally
+        {
+            foreach (string path in missing.Where(Directory.Exists))
+                Directory.Delete(path);
+        }
     }
 
     private async Task<string> ReadAsync(CancellationToken cancellationToken) => File.Exists(ConfigurationFile)

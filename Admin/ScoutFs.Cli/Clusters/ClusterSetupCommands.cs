@@ -25,8 +25,7 @@ internal sealed class ClusterSetupCommands
     private const ushort DefaultPort = 5000;
 
     private const string RepeatNote =
-        "Needs root or an elevated administrator. It checks its input before it changes anything, and repeating the "
-        + "command is safe.";
+        "Needs root or an elevated administrator. Invalid input changes nothing, and repeating the command is safe.";
 
     private readonly Argument<string> _meta = CliArguments.Meta();
     private readonly Argument<string> _data = CliArguments.Data();

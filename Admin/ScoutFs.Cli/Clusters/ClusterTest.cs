@@ -220,6 +220,13 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
             Warn("disk", path, "The disk has no unique ID. Verify that this path is the same disk on every host.");
         else
             Good("disk", path, $"The disk has the ID {disk.Ids[0]} on every host.");
+        if (disk.LacksWriteThrough && !isLocal)
+        {
+            Warn("cache", path, "The disk reports a write cache, but no write-through (FUA). If it loses that cache, "
+                + "only one host may notice, and synced data of the others is lost. Turn the cache off, unless it is "
+                + "protected against power failures and resets.");
+        }
+
         if (fence is not ("program" or "redfish"))
             CheckFencing(path, device, fence);
     }

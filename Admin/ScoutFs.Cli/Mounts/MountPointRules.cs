@@ -40,7 +40,7 @@ internal static class MountPointRules
 
     private static void RequireNothing(string mountPoint)
     {
-        if (Path.Exists(mountPoint))
+        if (IsTaken(mountPoint))
         {
             throw new VolumeException(
                 FsError.Exists,

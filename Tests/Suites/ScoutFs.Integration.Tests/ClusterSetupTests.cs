@@ -120,6 +120,9 @@ internal sealed class ClusterSetupTests
         await RefusesAsync("not an IPv4 address", "--node", "127.0.0.1:70000");
         await RefusesAsync("cannot be the name of a volume", _nodes, Slot0, "--name", "a/b");
         await RefusesAsync("cannot be used here", _nodes, Slot0, "-o", "fence=none");
+        string[] init = ["cluster", "init", "-A", _nodes, Slot0, "--config", Path.Combine(_first.Folder, "other.json")];
+        var uncreatable = await CliRun.RunAsync([.. init, _images.Meta, _images.Data, "/proc/scoutfs/a"]);
+        Assert.That(uncreatable.Error, Does.Contain("/proc/scoutfs/a cannot be created"));
         _first.Fault = "No systemd.";
         await RefusesAsync("No systemd. With --no-service", _nodes, Slot0);
 

@@ -73,6 +73,18 @@ public sealed class LinuxDiskListTests
         Assert.That((disks[1].Model, disks[1].Fault), Is.EqualTo(("ACME Array", (string?)null)));
     }
 
+    [TestCase("write back", "0", true)]
+    [TestCase("write back", "1", false)]
+    [TestCase("write through", "0", false)]
+    public void Find_WriteCacheWithoutFua_IsReported(string cache, string fua, bool isReported)
+    {
+        Add("sdb", "2048", "0", "", "");
+        _ = _folder.CreateSubdirectory("sys/sdb/queue");
+        File.WriteAllText(At("sys/sdb/queue/write_cache"), cache + "\n");
+        File.WriteAllText(At("sys/sdb/queue/fua"), fua + "\n");
+        Assert.That(LinuxDiskList.Find(At("sys"), At("dev"))[0].LacksWriteThrough, Is.EqualTo(isReported));
+    }
+
     private string At(string name) => Path.Combine(_folder.FullName, name);
 
     private void Add(string name, string sectors, string readOnly, string vendor, string model)

@@ -27,4 +27,14 @@ public sealed class WindowsDiskListTests
         Assert.That(disks[1].Fault, Does.StartWith("Disks 1 and 2 have the same ID"));
         Assert.That(disks[2].Fault, Is.EqualTo(disks[1].Fault));
     }
+
+    [Test]
+    public void Find_WriteCacheWithoutFua_IsReported()
+    {
+        var machine = new TestWindowsDisks();
+        byte[] cache = new byte[28];
+        cache[12] = 2;
+        _ = machine.AddDisk(0).With(DiskProperties.QueryProperty, cache, property: 4);
+        Assert.That(WindowsDiskList.Find(machine)[0].LacksWriteThrough);
+    }
 }
