@@ -161,6 +161,9 @@ public sealed class SettingsReader
     /// <summary>Creates the exception for an invalid value.</summary>
     public NodeException Refusal(string key, string rule)
     {
+        // With a value in place of its group, the key has only its default.
+        if (key.Split(':') is [var group, _, ..] && !_known.Contains(group) && _configuration[group] is { Length: > 0 })
+            (key, rule) = (group, "it must be a group");
         string value = _configuration[key] is { } text ? $" is \"{SecretText.Redact(text)}\"" : "";
         return new NodeException($"{FileOf(key)}: {Readable(key)}{value}; {rule}.", ExitCodes.Usage);
     }

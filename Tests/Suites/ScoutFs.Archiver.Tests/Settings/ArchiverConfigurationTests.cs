@@ -74,6 +74,7 @@ internal sealed class ArchiverConfigurationTests
     [TestCase("\"volume\": \"/v\", \"stor\": { \"directory\": \"/b\" }", "store")]
     [TestCase("\"volume\": \"/v\", \"store\": { \"directory\": \"/b\" }, \"release\": { \"minAg\": 3 }", "minAgeHour")]
     [TestCase("\"volume\": \"/v\"", "store.directory")]
+    [TestCase("\"volume\": \"/v\", \"store\": \"/b\"", "store is \"/b\"; it must be a group")]
     [TestCase("\"volume\": \"/v\", \"store\": { \"directory\": \"b\" }", "absolute")]
     [TestCase("\"volume\": \"/v\", \"store\": { \"directory\": \"/b\" }, \"release\": { \"stopPercent\": 95 }", "90")]
     [TestCase("\"volume\": \"/v\", \"store\": { \"directory\": \"/b\" }, \"release\": { \"minSize\": \"1X\" }", "64K")]
