@@ -27,9 +27,6 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
     private static readonly TimeSpan ExaminePause = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromHours(1);
 
-    // After this time, a marker without a pointer or a place may be that of an interrupted write.
-    private static readonly TimeSpan MaxPublishTime = TimeSpan.FromDays(2);
-
     private readonly SemaphoreSlim _writing = new(1);
     private readonly CartridgeChoice _choice = new(pool);
 
@@ -273,7 +270,7 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
         if (await Cache.FindCurrentAsync(marker, end) is { } entry)
             return entry;
 
-        if (pool.Time.GetUtcNow() - TapeKeys.TimeOf(marker) <= MaxPublishTime
+        if (pool.Time.GetUtcNow() - TapeKeys.TimeOf(marker) <= TapeCache.MaxPublishTime
             && !await Cache.HasTombstoneAsync(marker, end))
         {
             // The pointer of a recent write may be yet to come, but a damaged one may have named this version.
@@ -300,7 +297,7 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
     {
         long now = pool.Time.GetUtcNow().ToUnixTimeSeconds();
         if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long since) && since <= now)
-            return now - since > MaxPublishTime.TotalSeconds;
+            return now - since > TapeCache.MaxPublishTime.TotalSeconds;
         _ = await Cache.WriteAsync(TapeKeys.Queue + TapeKeys.NameOf(marker), $"{now}", end);
         return false;
     }

@@ -25,6 +25,9 @@ internal sealed partial class TapeCache
 
     private static readonly string NoChecksum = new('0', 64);
 
+    /// <summary>After this time, a marker without a pointer or a place may be that of an interrupted write.</summary>
+    public static TimeSpan MaxPublishTime => TimeSpan.FromDays(2);
+
     /// <summary>The packed records.</summary>
     public PlaceIndex Index { get; } = new(medium, isOfMover: requireLease is not null);
 
@@ -96,6 +99,8 @@ internal sealed partial class TapeCache
     {
         var (key, before) = (TapeKeys.Pointers + entry.Key, Index.Known);
         var (old, deleted) = await ResolveAsync(entry.Key, end);
+        if (isNew && time.GetUtcNow() - TapeKeys.TimeOf(entry) > MaxPublishTime)
+            await RequireCachedAsync(entry, end);
         if (old is null || old == entry)
         {
             if (deleted is not null && deleted.Version != entry.Version)
@@ -118,13 +123,8 @@ internal sealed partial class TapeCache
         if (!mayReplace && old is not null && await ExistsAsync(old, end))
             return false;
         old = keepsOld || old?.Version == entry.Version ? null : old;
-        if (old is not null && isNew && !await IsCachedAsync(entry, end))
-        {
-            throw new StoreException(
-                $"The write of {entry.Key} was suspended for so long that {medium.Name} has discarded it. The earlier "
-                + "object stays. Repeat the command.");
-        }
-
+        if (old is not null && isNew)
+            await RequireCachedAsync(entry, end);
         if (old is not null)
             await BuryAsync(old, end, entry);
         _ = await WriteAsync(key, entry.ToLine(), end);
@@ -257,6 +257,16 @@ internal sealed partial class TapeCache
         .. text.Split('\n').Select(line => BundleEntry.TryParse(checksum + line)).OfType<BundleEntry>()
             .Where(entry => entry.Version != TapeKeys.Unversioned),
     ];
+
+    private async Task RequireCachedAsync(BundleEntry entry, CancellationToken end)
+    {
+        if (!await IsCachedAsync(entry, end))
+        {
+            throw new StoreException(
+                $"The write of {entry.Key} was suspended for so long that {medium.Name} has discarded it. Repeat the "
+                + "command.");
+        }
+    }
 
     // Deleted is the version with which the successors of a packed record end, if that is dead.
     private async Task<(BundleEntry? Current, BundleEntry? Deleted)> ResolveAsync(string key, CancellationToken end) =>

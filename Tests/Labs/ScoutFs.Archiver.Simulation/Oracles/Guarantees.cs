@@ -45,8 +45,8 @@ internal sealed class Guarantees(Site site)
     // Data whose copy was damaged between a check and the action that relies on that check.
     private HashSet<Content> Unprotected { get; init; } = [];
 
-    // The earlier of two archivers' copies of one version, once damage has destroyed the later. Only that one counts.
-    private HashSet<Copy> Twins { get; init; } = [];
+    // The earlier of two archivers' copies of one version, once damage has destroyed the later. Restores ignore it.
+    private HashSet<(int Volume, Copy Copy)> Twins { get; init; } = [];
 
     public Guarantees CopyFor(Site other) => new(other)
     {
@@ -196,7 +196,7 @@ internal sealed class Guarantees(Site site)
                 _ = recorded.Add(version);
                 _readable.Add((version, line));
                 if (store == site.Stores[0] && store.IsDurable(part) && LastCurrent.ContainsKey(version)
-                    && !Unannounced.Contains(version.Volume) && !Twins.Contains(line.Copy))
+                    && !Unannounced.Contains(version.Volume) && !Twins.Contains((version.Volume, line.Copy)))
                     _ = Retained.Add(version);
             }
         }
@@ -221,9 +221,10 @@ internal sealed class Guarantees(Site site)
         foreach (var records in _readable.GroupBy(one => (one.Version, one.Line.Version), one => one.Line))
         {
             var (version, last) = (records.Key.Item1, records.MaxBy(line => (line.Seq, line.Time))!);
-            if (IsReadable(last.Copy, version.Content))
+            if (records.All(line => line.Copy == last.Copy) || IsReadable(last.Copy, version.Content)
+                || !site.Media.Any(store => ManualRecovery.ListRecords(store).Exists(one => one.Line == last)))
                 continue;
-            Twins.UnionWith(records.Select(line => line.Copy).Where(copy => copy != last.Copy));
+            Twins.UnionWith(records.Where(line => line.Copy != last.Copy).Select(line => (version.Volume, line.Copy)));
             _ = Retained.Remove(version);
         }
     }

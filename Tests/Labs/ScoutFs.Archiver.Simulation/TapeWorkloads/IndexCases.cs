@@ -37,7 +37,8 @@ internal sealed class IndexCases(TapeAdministrator admin) : TapeHistory(admin)
         Case("16-index/late-write-of-a-place", one => one.MoveMeanwhileAsync(isDeletion: false)),
         Case("16-index/late-deletion-of-a-pointer", one => one.RecreateMeanwhileAsync()),
         Case("16-index/writer-is-paused", one => one.PauseWriterAsync()),
-        Case("16-index/writer-is-suspended-for-days", one => one.SuspendWriterAsync()),
+        Case("16-index/writer-is-suspended-for-days", one => one.SuspendWriterAsync(isNew: false)),
+        Case("16-index/writer-of-a-new-key-is-suspended-for-days", one => one.SuspendWriterAsync(isNew: true)),
         .. Enumerable.Range(0, 16).Select(
             call => Case($"16-index/writer-beside-an-early-clock/{call}", one => one.WriteBesideEarlyClockAsync(call))),
         Case("16-index/cartridge-is-absent", one => one.MissRunAsync()),
@@ -263,9 +264,9 @@ internal sealed class IndexCases(TapeAdministrator admin) : TapeHistory(admin)
         Require(await isWritten && Objects[WrittenKey]?.Bytes is [1], "a mover discards a running write");
     }
 
-    private async Task SuspendWriterAsync()
+    private async Task SuspendWriterAsync(bool isNew)
     {
-        await BeginWithObjectAsync();
+        await (isNew ? BeginAsync(Packing) : BeginWithObjectAsync());
         var (late, isWritten) = await StartWriterAsync(call: 0, mayReplace: true, SimStore.Pointers + WrittenKey);
         for (int round = 0; round < 2; round++)
         {
@@ -275,7 +276,7 @@ internal sealed class IndexCases(TapeAdministrator admin) : TapeHistory(admin)
 
         Require(!Cache.List("tape/queue/").Any(), "an abandoned write stays in the cache");
         await ResumeAsync(late);
-        Require(!await isWritten && Objects[WrittenKey]?.Bytes is [2], "a discarded write replaces an object");
+        Require(!await isWritten && (isNew || Objects[WrittenKey]?.Bytes is [2]), "a discarded write takes effect");
     }
 
     private async Task BeginWithObjectAsync()
