@@ -13,12 +13,14 @@ internal static partial class PowerShellHost
     private const string ScriptVariable = "SCOUTFS_FENCE_PROGRAM";
 
     // With -File, a script whose cmdlet or last program has failed exits with status 0, which would count as a fence.
-    // So would one whose last output is $false. That may be an accident, as from Test-Connection, if "exit" follows.
-    // The [long] shows this: "exit" and programs store an [int].
-    private const string Run = $"& $env:{ScriptVariable} | ForEach-Object {{ $endsFalse = $_ -is [bool] -and -not $_; "
-        + "if ($endsFalse -and $global:LASTEXITCODE -eq 0) { $global:LASTEXITCODE = [long]0 }; $_ }; "
-        + "if ($endsFalse -and -not $LASTEXITCODE -and ($mayReturn -or $LASTEXITCODE -isnot [int])) "
-        + "{ throw 'The script has returned $false.' }; exit $LASTEXITCODE";
+    private const string Run = $"& $env:{ScriptVariable}; exit $LASTEXITCODE";
+
+    // Not for a script whose result is certain to be its exit status. That may print $false by accident, as from
+    // Test-Connection, and the pipe would wait for its background programs.
+    private const string RunWithResult =
+        $"& $env:{ScriptVariable} | ForEach-Object {{ if ($null -ne $_) {{ $last = $_ }}; $_ }}; "
+        + "if ($last -is [bool] -and -not $last -and -not $LASTEXITCODE) { throw 'The script has returned $false.' }; "
+        + "exit $LASTEXITCODE";
 
     // Parses the script and applies the execution policy. Constrained language mode forbids these calls.
     private const string Load = "if ($ExecutionContext.SessionState.LanguageMode -eq 'FullLanguage') { "
@@ -42,8 +44,7 @@ internal static partial class PowerShellHost
     /// <summary>Returns how to run a script, or only to load it.</summary>
     public static ProcessStartInfo StartOf(string script, bool isOnlyLoaded)
     {
-        // After "return $false", a finally block may still run a program.
-        string command = isOnlyLoaded ? Load : $"$mayReturn = ${ReturnsValue().IsMatch(ReadText(script))}; {Run}";
+        string command = isOnlyLoaded ? Load : EndsOnlyByExit(ReadText(script)) ? Run : RunWithResult;
 
         // With the module path of PowerShell 7, Windows PowerShell would fail to load its own modules.
         var start = StartOf(Find(script) ?? "pwsh", script, command);
@@ -80,6 +81,8 @@ internal static partial class PowerShellHost
         return hosts.FirstOrDefault(File.Exists) ?? FenceProgramFile.FindCommand("pwsh.exe");
     }
 
+    private static bool EndsOnlyByExit(string text) => EndsWithExit().IsMatch(text) && !ReturnsValue().IsMatch(text);
+
     private static string ReadText(string script)
     {
         using var reader = new StreamReader(new MemoryStream(FenceProgramFile.ReadHead(script, 1 << 20)));
@@ -93,4 +96,9 @@ internal static partial class PowerShellHost
 
     [GeneratedRegex(@"^(?![ \t]*#).*\breturn\b[ \t]*[^\s;}#]", RegexOptions.IgnoreCase | RegexOptions.Multiline)]
     private static partial Regex ReturnsValue();
+
+    // Comments may follow, such as a signature.
+    [GeneratedRegex(
+        @"^([^#\n]*;)?[ \t]*exit\b[^;{}#\n]*;?(?>\s|#.*)*\z", RegexOptions.IgnoreCase | RegexOptions.Multiline)]
+    private static partial Regex EndsWithExit();
 }

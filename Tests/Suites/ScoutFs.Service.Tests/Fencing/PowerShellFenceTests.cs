@@ -48,7 +48,7 @@ internal sealed class PowerShellFenceTests
     }
 
     [TestCase("Test-Path /absent; exit 0")]
-    [TestCase("sh -c 'exit 0'; Test-Path /absent; if ($LASTEXITCODE -ne 0) { exit 1 } else { exit 0 }")]
+    [TestCase("sh -c 'exit 0'\r\nTest-Path /absent\r\nexit $LASTEXITCODE\r\n\r\n# SIG # Begin signature block\r\n")]
     public async Task Fence_ScriptExitsWithZeroAfterAStrayFalse_HasFenced(string script) =>
         Assert.That(await Create(script).FenceAsync(Request, CancellationToken.None), Is.Null);
 
@@ -62,6 +62,8 @@ internal sealed class PowerShellFenceTests
     [TestCase("if (-not $env:SCOUTFS_FENCE_IP) { exit 2 }; 1 -eq 2", "status 1: The script has returned $false.")]
     [TestCase("sh -c 'exit 0'; $LASTEXITCODE -ne 0", "status 1: The script has returned $false.")]
     [TestCase("try { return $false } finally { sh -c 'exit 0' }", "status 1: The script has returned $false.")]
+    [TestCase("sh -c 'echo on' | ForEach-Object { $_ -eq 'off' }", "status 1: The script has returned $false.")]
+    [TestCase("try { 1 -eq 2; $null } catch { 'failed'; exit 1 }", "status 1: The script has returned $false.")]
     [TestCase("'refused'; exit 3", "status 3: refused")]
     public async Task Fence_ScriptFails_HasNotFenced(string script, string expected) =>
         Assert.That(await Create(script).FenceAsync(Request, CancellationToken.None), Does.EndWith(expected));
