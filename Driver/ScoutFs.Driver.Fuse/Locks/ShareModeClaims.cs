@@ -16,9 +16,11 @@ namespace ScoutFs.Driver.Fuse.Locks;
 /// <remarks>
 /// <para>Invariant: no call changes or deletes a file while another node denies that. A running program denies
 /// writing. A file that this node has created or changed counts as written until it is no longer open for writing
-/// here. So does one that it can change through a mapping, because a store causes no request. Other opens claim
-/// nothing, and neither does any of an offline file: archive agents open files for writing to stage them.</para>
-/// <para>While no other node runs Windows or a program, only executable files need a claim. Thread-safe.</para>
+/// here. The claim does not begin with the open, because archive agents open files for writing to stage them.</para>
+/// <para>A store to a mapping causes no request, so an open that allows one excludes running programs, as it does
+/// locally. It does not exclude Windows handles: SQLite answers a refused open by opening read-only.</para>
+/// <para>While no other node runs Windows or has run a program, only executable files need a claim. Thread-safe.
+/// </para>
 /// </remarks>
 internal sealed class ShareModeClaims
 {
@@ -33,10 +35,11 @@ internal sealed class ShareModeClaims
     private readonly CreationOptions _claimingCreation;
     private readonly RemotePresence _windowsNodes;
     private readonly RemotePresence _programs;
+    private volatile bool _hasRun;
 
     // Guarded by _mutex: the files that are open for writing.
     private readonly Lock _mutex = new();
-    private readonly Dictionary<ulong, (int OpenCount, bool IsClaimed)> _writable = [];
+    private readonly Dictionary<ulong, (int OpenCount, bool IsClaimed, bool IsMappable)> _writable = [];
 
     /// <summary>Creates the claims of a cluster mount.</summary>
     public ShareModeClaims(FileSystem fs, IShareModes shares, TimeProvider time)
@@ -59,9 +62,14 @@ internal sealed class ShareModeClaims
     /// <returns>None, FileInUse, Cancelled, Isolated.</returns>
     public async ValueTask<FsError> ClaimRunAsync(ulong ino, CancellationToken interrupted)
     {
-        var error = await _shares.AcquireWhenFreeAsync(RunningAny, _time, interrupted);
-        if (error == FsError.None && (error = await AcquireAsync(Running(ino), interrupted)) != FsError.None)
-            _shares.Release(RunningAny);
+        // Kept until the unmount, or each later program could wait for the fence of an unrelated node.
+        var error = _hasRun ? FsError.None : await _shares.AcquireWhenFreeAsync(RunningAny, _time, interrupted);
+        if (error != FsError.None)
+            return error;
+        _hasRun = true;
+        if ((error = await AcquireAsync(Running(ino), interrupted)) == FsError.None
+            && (error = await AcquireAsync(Unmappable(ino), interrupted)) != FsError.None)
+            _shares.Release(Running(ino));
         return error;
     }
 
@@ -72,9 +80,18 @@ internal sealed class ShareModeClaims
         if (!access.HasFlag(SharedAccess.ChangesPages) || !IsUnclaimed(ino))
             return FsError.None;
         var (error, item) = await _fs.GetAttributesAsync(ino, interrupted);
-        return error == FsError.None && item.OfflineBlocks == 0UL
-            ? await ClaimChangeAsync(ino, item.Mode, interrupted)
-            : error;
+        if (error != FsError.None || item.OfflineBlocks != 0UL || !MayRun(item.Mode)
+            || (error = await AcquireAsync(Mappable(ino), interrupted)) != FsError.None)
+            return error;
+        lock (_mutex)
+        {
+            ref var file = ref CollectionsMarshal.GetValueRefOrNullRef(_writable, ino);
+            if (file.IsMappable)
+                _shares.Release(Mappable(ino));
+            file.IsMappable = true;
+        }
+
+        return FsError.None;
     }
 
     /// <summary>Records an open.</summary>
@@ -92,18 +109,20 @@ internal sealed class ShareModeClaims
         if (access.HasFlag(SharedAccess.Runs))
         {
             _shares.Release(Running(ino));
-            _shares.Release(RunningAny);
+            _shares.Release(Unmappable(ino));
         }
 
         if (!access.HasFlag(SharedAccess.Writes))
             return;
         lock (_mutex)
         {
-            if (--CollectionsMarshal.GetValueRefOrNullRef(_writable, ino).OpenCount == 0
-                && _writable.Remove(ino, out var file) && file.IsClaimed)
-            {
+            if (--CollectionsMarshal.GetValueRefOrNullRef(_writable, ino).OpenCount != 0
+                || !_writable.Remove(ino, out var file))
+                return;
+            if (file.IsClaimed)
                 _shares.Release(Writing(ino));
-            }
+            if (file.IsMappable)
+                _shares.Release(Mappable(ino));
         }
     }
 
@@ -158,8 +177,14 @@ internal sealed class ShareModeClaims
 
     private static ShareClaim Writing(ulong ino) => new(new ShareKey(ino), ShareBits.Writes);
 
+    private static ShareClaim Mappable(ulong ino) => new(new ShareKey(ino, ShareKey.Mappings), ShareBits.Writes);
+
+    private static ShareClaim Unmappable(ulong ino) => Mappable(ino) with { Bits = ShareBits.DeniesWriting };
+
+    private bool NeedsClaim(uint mode) => MayRun(mode) || _windowsNodes.MayExist();
+
     // A program goes on running when it loses its execute permission.
-    private bool NeedsClaim(uint mode) => (mode & ExecuteBits) != 0 || _windowsNodes.MayExist() || _programs.MayExist();
+    private bool MayRun(uint mode) => (mode & ExecuteBits) != 0 || _programs.MayExist();
 
     // The daemon's own opens are not recorded.
     private bool IsUnclaimed(ulong ino)
@@ -173,7 +198,7 @@ internal sealed class ShareModeClaims
         lock (_mutex)
         {
             _shares.AcquireNew(Writing(ino));
-            _writable.Add(ino, (OpenCount: 0, IsClaimed: true));
+            _writable.Add(ino, (OpenCount: 0, IsClaimed: true, IsMappable: false));
         }
     }
 

@@ -63,6 +63,7 @@ public sealed class CrossProgramTests : ClusterFixture
         {
             Here.Chmod(Name, 644).Ok();
             There.TryOpen(Name, O_WRONLY | O_TRUNC).Is(ETXTBSY);
+            There.TryOpen(Name, O_RDWR).Is(ETXTBSY);
             There.Write("plain", "other");
         }
         finally

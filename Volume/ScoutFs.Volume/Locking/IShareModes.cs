@@ -51,10 +51,13 @@ public readonly record struct ShareKey(ulong Ino, uint Stream = 0)
     /// <summary>Whether a Windows node may hold modified pages of a file.</summary>
     public const uint DirtyPages = 6;
 
+    /// <summary>Whether a Linux node can change a file through a mapping.</summary>
+    public const uint Mappings = 12;
+
     /// <summary>Whether the cluster has Windows nodes, each of which claims to read this key.</summary>
     public static ShareKey WindowsNodes => new(FormatConstants.RootIno, 8);
 
-    /// <summary>Whether Linux nodes run programs from the volume, each of which claims to read this key.</summary>
+    /// <summary>Whether Linux nodes have run programs from the volume. Each claims to read this key.</summary>
     public static ShareKey Programs => new(FormatConstants.RootIno, 10);
 }
 

@@ -14,7 +14,7 @@ namespace ScoutFs.Cli.Archive.Calls;
 /// allocated here, so that they are pinned.</remarks>
 internal static class KernelCalls
 {
-    // With O_RDWR, a cluster node would count the file as written.
+    // O_RDWR fails while another node runs the file.
     private const int WriteOnly = 1;
     private const int Interrupted = 4;
 
