@@ -3,7 +3,6 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
 using ScoutFs.Cluster.Quorum;
-using ScoutFs.Cluster.Runtime.Fencing;
 using ScoutFs.Cluster.Runtime.Network;
 using ScoutFs.Hosting;
 using ScoutFs.Service.Clusters;
