@@ -99,6 +99,7 @@ internal static partial class PowerShellHost
 
     // Comments may follow, such as a signature.
     [GeneratedRegex(
-        @"^([^#\n]*;)?[ \t]*exit\b[^;{}#\n]*;?(?>\s|#.*)*\z", RegexOptions.IgnoreCase | RegexOptions.Multiline)]
+        @"^([^#\n]*;)?[ \t]*exit\b[ \t]*[^\s;{}#][^;{}#\n]*;?(?>\s|#.*)*\z",
+        RegexOptions.IgnoreCase | RegexOptions.Multiline)]
     private static partial Regex EndsWithExit();
 }

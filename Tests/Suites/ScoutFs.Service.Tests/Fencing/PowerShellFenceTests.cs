@@ -64,6 +64,7 @@ internal sealed class PowerShellFenceTests
     [TestCase("try { return $false } finally { sh -c 'exit 0' }", "status 1: The script has returned $false.")]
     [TestCase("sh -c 'echo on' | ForEach-Object { $_ -eq 'off' }", "status 1: The script has returned $false.")]
     [TestCase("try { 1 -eq 2; $null } catch { 'failed'; exit 1 }", "status 1: The script has returned $false.")]
+    [TestCase("1 -eq 2\r\nexit\r\n", "status 1: The script has returned $false.")]
     [TestCase("'refused'; exit 3", "status 3: refused")]
     public async Task Fence_ScriptFails_HasNotFenced(string script, string expected) =>
         Assert.That(await Create(script).FenceAsync(Request, CancellationToken.None), Does.EndWith(expected));
