@@ -28,7 +28,7 @@ internal sealed class Closer(SimulatedVolume volume)
     {
         KernelNode node = file.Node;
         node.Lock.EnterExclusive();
-        node.Opens.Remove(file);
+        node.Opens = node.Opens.Remove(file);
         node.Ranges.RemoveAll(file);
         node.Oplocks.Remove(file);
         node.WaitsForDeletion |= file.DeletesOnClose && !node.IsDetached;

@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Collections.Immutable;
 using System.Linq;
 using Fsp.Interop;
 using ScoutFs.WinFsp.Host.Security;
@@ -37,7 +38,8 @@ internal sealed class KernelNode
     /// <summary>For a stream, the main file of its first open.</summary>
     public KernelNode? Main { get; set; }
 
-    public List<OpenFile> Opens { get; } = [];
+    /// <summary>Changed under the lock. A rename reads those of other nodes without it.</summary>
+    public ImmutableList<OpenFile> Opens { get; set; } = [];
 
     public ByteRangeLocks Ranges { get; } = new();
 

@@ -118,7 +118,7 @@ internal sealed class Opener(SimulatedVolume volume)
                 DeletesOnClose = request.Has(FILE_DELETE_ON_CLOSE),
                 IsUncached = isUncached,
             };
-            node.Opens.Add(file);
+            node.Opens = node.Opens.Add(file);
         }
         finally
         {
