@@ -150,12 +150,6 @@ internal sealed record ClusterHost(string ConfigurationFile, IVolumeService Serv
                 FsError.DeviceBusy, $"A filesystem is mounted at {mountPoint}. Unmount it, or choose another path.");
         }
 
-        for (string? path = mountPoint; path is not null; path = Path.GetDirectoryName(path))
-        {
-            if (File.Exists(path))
-                throw new VolumeException(FsError.NotDirectory, $"{path} is a file. Choose another mount point.");
-        }
-
         RequireCreatable(mountPoint);
     }
 
@@ -163,8 +157,14 @@ internal sealed record ClusterHost(string ConfigurationFile, IVolumeService Serv
     private static void RequireCreatable(string mountPoint)
     {
         List<string> missing = [];
-        for (string? path = mountPoint; path is not null && !Path.Exists(path); path = Path.GetDirectoryName(path))
-            missing.Add(path);
+        for (string? path = mountPoint; path is not null; path = Path.GetDirectoryName(path))
+        {
+            if (File.Exists(path))
+                throw new VolumeException(FsError.NotDirectory, $"{path} is a file. Choose another mount point.");
+            if (!Path.Exists(path))
+                missing.Add(path);
+        }
+
         try
         {
             if (missing.Count > 0)
